@@ -55,6 +55,7 @@ enum class known_fault : std::uint8_t {
     mixed_writes_wait,
     new_sentinels_doubted,
     false_promotion,
+    redirect_behind_pause,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -105,6 +106,7 @@ inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "mixed_writes_wait", 1},
     {law::no_harm, "new_sentinels_doubted", 1},
     {law::no_harm, "false_promotion", 1},
+    {law::no_harm, "redirect_behind_pause", 1},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

@@ -1,6 +1,7 @@
 #include "laws/failed_call.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -92,6 +93,20 @@ bool failed_call::has_met_replaced_node(conditions in) const {
         ((run.history.replaced(informed, ended) & ~still_owners) | run.history.moved(informed, ended)) &
         (nodes | former_nodes);
     return replaced != 0 && (run.history.during(replaced, began, ended) & in) != 0;
+}
+
+node_set failed_call::named_former_node() const {
+    for (int i = 0; std::cmp_less(i, run.servers.nodes.size()); ++i) {
+        const node& n = run.servers.nodes.at(i);
+        const bool is_named = failure.node() == n.at.text() || failure.node().starts_with(n.name() + ":");
+        if (is_named && (former_nodes & set_of(i)) != 0) return set_of(i);
+    }
+    return 0;
+}
+
+bool failed_call::has_timed_out_in_pause_of_former_node() const {
+    return run.plan.is_cluster() && failure == errc::timed_out && failure.may_have_run() &&
+           (run.history.during(named_former_node(), ended - run.plan.round_trip(), ended) & writes_paused) != 0;
 }
 
 bool failed_call::was_redirected() const {

@@ -38,6 +38,10 @@ struct failed_call {
     [[nodiscard]] bool has_met_broken_connection() const;
     /// One of its nodes has lost its key, role or address, and had one of these conditions during the call.
     [[nodiscard]] bool has_met_replaced_node(conditions in) const;
+    /// The one of `former_nodes` that its error is about; 0: none.
+    [[nodiscard]] node_set named_former_node() const;
+    /// It was sent to a cluster node that had lost its slot, and a paused write has held up the redirect.
+    [[nodiscard]] bool has_timed_out_in_pause_of_former_node() const;
     [[nodiscard]] bool was_redirected() const;
     /// Whether any call has got such an answer between that time and the end of this one.
     [[nodiscard]] bool is_after(bool (*answer)(const sighting&), time_point since) const;

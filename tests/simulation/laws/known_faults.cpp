@@ -208,6 +208,7 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_old_shared_connection(f)) return known_fault::old_shared_connection;
     if (was_behind_mixed_writes(f)) return known_fault::mixed_writes_wait;
     if (has_doubted_new_sentinels(f)) return known_fault::new_sentinels_doubted;
+    if (f.has_timed_out_in_pause_of_former_node()) return known_fault::redirect_behind_pause;
     return std::nullopt;
 }
 

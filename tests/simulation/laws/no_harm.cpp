@@ -82,16 +82,6 @@ bool has_unreported_change(const failed_call& f) {
     return (f.run.history.during(all_nodes, reported - age_of_topology, f.ended) & changing) != 0;
 }
 
-// Its error is about a node that has lost the key since the client last used that key.
-bool was_for_former_node(const failed_call& f) {
-    for (int i = 0; std::cmp_less(i, f.run.servers.nodes.size()); ++i) {
-        const node& n = f.run.servers.nodes.at(i);
-        const bool is_named = f.failure.node() == n.at.text() || f.failure.node().starts_with(n.name() + ":");
-        if (is_named && (f.former_nodes & set_of(i)) != 0) return true;
-    }
-    return false;
-}
-
 // Confirmed writes have their own connection, which may stay silent for longer than the shared one.
 bool is_behind_unanswered_confirmed_write(const failed_call& f) {
     const auto& all = f.run.calls.all();
@@ -109,7 +99,7 @@ bool is_behind_unanswered_confirmed_write(const failed_call& f) {
 bool has_answered_since_trouble(const failed_call& f) {
     // It needs other nodes or connections, too.
     if (f.call.what == verb::wait || (f.call.is_keyless() && f.run.plan.is_cluster())) return false;
-    if (was_for_former_node(f) || is_behind_unanswered_confirmed_write(f)) return false;
+    if (f.named_former_node() != 0 || is_behind_unanswered_confirmed_write(f)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
         // The client does not ask what kind of command this is, and a node that loads its data runs some.
@@ -255,7 +245,7 @@ bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
 
 // A former primary that runs redirects the call, unless sentinels close its connections or it has lost its address.
 bool is_lost_with_its_node(const failed_call& f, const plain_outcome& plain) {
-    if (f.has_met_replaced_node(stalled | unreachable | down)) return true;
+    if (f.has_met_replaced_node(stalled | unreachable | down) || f.has_timed_out_in_pause_of_former_node()) return true;
     return f.run.plan.has_sentinels() && (plain.met & changing) != 0;
 }
 

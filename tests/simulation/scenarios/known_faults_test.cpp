@@ -153,6 +153,21 @@ SCENARIO(known_faults, sessions_in_two_lanes_outlast_a_redirect_loop) {
     KNOWN_FAULT("too_many_redirects", EXPECT_EQ(endings, "ok;ok"));
 }
 
+// The key "06S" has slot 0, which stays at the first shard.
+SCENARIO(known_faults, read_behind_a_paused_write_follows_its_slot) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, set("b", "1")).value();
+    simulation::world& all = servers.world();
+    ASSERT_TRUE(all.nodes.migrate(all.keys.chunk_of(key_slot("b")), servers.primary(1).node().index(), 1ms));
+    pass(50ms);
+    servers.primary().pause_writes(4s);
+    const auto paused = start(c, incr("06S"));
+    const std::string ending = ending_of(call(c, get("b").within(3s)));
+    KNOWN_FAULT("timed_out", EXPECT_EQ(ending, "ok"));
+    EXPECT_EQ(ending_of(paused.get()), "ok");
+}
+
 SCENARIO(known_faults, call_for_all_nodes_leaves_out_the_former_address_of_a_single_server) {
     deployment servers{one_server_with_replica};
     config settings = servers.settings();
