@@ -56,6 +56,7 @@ struct caller {
     /// The number of its last write whose deadline has passed after it was sent; 0: none. The server may still run it.
     std::uint64_t timed_out = 0;
     routing::order_key timed_out_keys = routing::no_slot;  ///< of all such writes
+    bool timed_out_without_record = false;                 ///< one of them has none
 
     void has_timed_out(std::uint64_t number, routing::order_key keys) noexcept {
         timed_out_keys = timed_out == 0 || timed_out_keys == keys ? keys : routing::every_slot;

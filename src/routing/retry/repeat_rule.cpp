@@ -98,7 +98,7 @@ void decide_repeats(std::span<unanswered> all) {
     }
     for (unanswered& c : all) {
         const bool by_rule = c.caller == nullptr ? c.again != second_run::shows : groups[group_of(c)].may_repeat(c);
-        c.may_repeat = c.allowed || c.again == second_run::skipped || by_rule;
+        c.may_repeat = c.allowed || c.again == second_run::skipped || (by_rule && !c.fails_alone);
     }
 }
 

@@ -60,9 +60,10 @@ struct unanswered {
     const void* caller = nullptr;  ///< the caller, whose commands have an order; nullptr: the command is independent
     order_key slot = 0;
     second_run again = second_run::shows;
-    bool allowed = false;     ///< its caller allows a second run, whatever the others do
-    bool writes = true;       ///< for `skipped`: false if all commands in its script only read
-    bool may_repeat = false;  ///< set by decide_repeats()
+    bool allowed = false;      ///< its caller allows a second run, whatever the others do
+    bool writes = true;        ///< for `skipped`: false if all commands in its script only read
+    bool fails_alone = false;  ///< a read before a write with a record that has timed out: later reads may be repeated
+    bool may_repeat = false;   ///< set by decide_repeats()
 };
 /// @param all  the unanswered commands of one connection, in the order in which they were sent
 void decide_repeats(std::span<unanswered> all);

@@ -162,6 +162,21 @@ SCENARIO(silence, after_a_read_with_a_record_holds_up_no_call_apart) {
     EXPECT_EQ(held.get().size(), 2U);
 }
 
+// With at_most_stale(), the reads are sent without a record.
+SCENARIO(silence, of_a_dead_connection_lets_reads_after_a_timed_out_write_with_a_record_go_on) {
+    async_client c{servers.settings("repeat=exactly_once")};
+    call(c, incr("n")).value();
+    pass(10ms);
+    node.connections.drop_packets();
+    pipeline all;
+    const auto before = all.add(get("n").at_most_stale(1s));
+    all.add(incr("n").within(100ms));
+    const auto after = all.add(get("n").at_most_stale(1s));
+    const auto replies = call(c, all);
+    EXPECT_EQ(ending_of(replies[before]), "connection_lost, may have run");
+    EXPECT_EQ(ending_of(replies[after]), "ok");
+}
+
 SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     client c{servers.settings()};
     session own = c.new_session();

@@ -444,6 +444,7 @@ void slot_order::timed_out(request& r) noexcept {
     const bool reads = routing::second_run_of(r.facts()) == routing::second_run::reads;
     if (settings_.at_least_once || !r.has_caller() || reads) return;
     r.order.caller->has_timed_out(r.number(), keys_of(r));
+    if (!r.is_wrapped()) r.order.caller->timed_out_without_record = true;
     if (r.order.caller->waiting != 0) fail_overtaken(r);
 }
 

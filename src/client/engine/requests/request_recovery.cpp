@@ -272,12 +272,15 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
         const bool allowed = r.own().repeatable();
         const bool written_after = engine_.order().may_have_been_overtaken(r);
         auto again = routing::second_run_of(r.facts());
-        if (written_after && again != routing::second_run::skipped) again = routing::second_run::shows;
+        const bool fails_alone = written_after && !allowed && again == routing::second_run::reads &&
+                                 !r.order.caller->timed_out_without_record;
+        if (written_after && !fails_alone && again != routing::second_run::skipped) again = routing::second_run::shows;
         sent.push_back({.caller = r.order.caller,
                         .slot = routing::order_key_of(r.facts(), engine_.one_shard()),
                         .again = allowed && again == routing::second_run::shows ? routing::second_run::same : again,
                         .allowed = allowed,
-                        .writes = !r.facts().info->has(command_flags::readonly)});
+                        .writes = !r.facts().info->has(command_flags::readonly),
+                        .fails_alone = fails_alone});
     }
     routing::decide_repeats(sent);
     return sent;
