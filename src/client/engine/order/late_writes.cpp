@@ -47,7 +47,7 @@ class late_writes::connection_killer final : public std::enable_shared_from_this
   private:
     // The writes have gone to the successor of a primary that was replaced. If one returns, stop() begins again.
     void on_due(io::time_point /*now*/) override {
-        if (engine_.router().is_primary(node_)) {
+        if (engine_.router().is_primary(node_) || engine_.router().is_new_node(node_)) {
             begin();
         } else {
             end(state::elsewhere);

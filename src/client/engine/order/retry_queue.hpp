@@ -60,7 +60,8 @@ class retry_queue final : public request_holder {
     [[nodiscard]] bool holds_for(routing::node_id node) const noexcept { return first_for(node) != nullptr; }
     /// Whether its queue is held. Requires that the request is here.
     [[nodiscard]] bool waits_for_node(const request& r) const noexcept {
-        return queues_.find(key_of(static_cast<std::uint16_t>(r.position), r.order.waits_for))->second.is_held();
+        const auto found = queues_.find(key_of(static_cast<std::uint16_t>(r.position), r.order.waits_for));
+        return found != queues_.end() && found->second.is_held();  // A request that was just released has no queue.
     }
     /// Whether a request waits for the node that was submitted before `r`.
     [[nodiscard]] bool holds_earlier_for(routing::node_id node, const request& r) const noexcept;
