@@ -11,6 +11,7 @@
 
 #include "integration/exactly_once/store_load.hpp"
 #include "support/environment.hpp"
+#include "support/server_report.hpp"
 #include "testing/servers/cluster.hpp"
 #include "testing/servers/sentinel_set.hpp"
 
@@ -67,11 +68,22 @@ TEST_P(maintenance, of_a_cluster_loses_no_write) {
     expect_each_write_once(work, false);
 }
 
+// A client holds back its writes only if it hears the announcement, and subscribes only after its first call.
+void await_listeners(sentinel_set& servers) {
+    const auto listens = [](const std::string& line) { return field_of(line, "sub") != "0"; };
+    for (int i = 0; i < servers.sentinels(); ++i) {
+        poll_until("all clients to listen to a sentinel", [&] {
+            return std::ranges::count_if(clients_with(servers.sentinel(i), " lib-name=valkeyxx "), listens) ==
+                   load::clients;
+        });
+    }
+}
+
 TEST_P(maintenance, of_a_sentinel_service_loses_no_write) {
     sentinel_set servers{{.replicas = 1, .down_after = 10s}};
     servers.wait();
     load work{servers.url() + options(), plan(), GetParam()};
-    work.await_operations(100);
+    await_listeners(servers);
     for (int round = 0; round < rounds; ++round) {
         valkey_server& old = servers.primary();
         const auto written = old.replication().offset;

@@ -40,6 +40,8 @@ struct findings {
 
 class load {
   public:
+    static constexpr int clients = 3;
+
     /// @param keeps_order  the checker demands that the writes of an asynchronous client run in the order of their
     /// starts
     load(const std::string& url, histories::workload_plan plan, bool keeps_order = true)
