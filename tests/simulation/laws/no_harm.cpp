@@ -131,7 +131,9 @@ time_point counts_until(const failed_call& f, const call_record& r) {
         const auto answered = r.seen.empty() ? std::nullopt : r.seen.back().reply_arrived();
         time_point end = std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout));
         if (!answered) {
-            for (const period& p : f.run.history.broken_connections(f.run.nodes_for(r), *r.done, *r.done))
+            // Its connection may have broken later, while the server held it.
+            const time_point held = r.seen.empty() ? *r.done : std::max(*r.done, r.seen.back().when);
+            for (const period& p : f.run.history.broken_connections(f.run.nodes_for(r), *r.done, held))
                 end = std::max(end, std::min(p.to, f.ended));
         }
         return f.run.history.readable_from(end) + f.run.plan.think;
