@@ -45,6 +45,9 @@ bool reply_was_there(const failed_call& f) {
     const sighting* const run = f.call.last_run();
     if (!gave_up || !is_one_request || f.confirmations != 0 || run == nullptr || !run->in_service) return false;
     const auto arrived = run->reply_arrived();
+    // The user has closed the connection at the moment in which the client could first have read it.
+    if (arrived && f.run.history.was_disconnected_at(f.ended) && f.run.history.readable_from(*arrived) == f.ended)
+        return false;
     return arrived && *arrived < f.ended && run->refusal.empty() && run == &f.call.seen.back() &&
            !has_run_too_early(f, *run) && !is_behind_full_queue(f, *run);
 }

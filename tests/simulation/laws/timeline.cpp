@@ -163,6 +163,11 @@ std::vector<period> timeline::broken_connections(node_set nodes, time_point from
     return found;
 }
 
+bool timeline::was_disconnected_at(time_point when) const {
+    return std::ranges::any_of(failures_,
+                               [when](const link_failure& f) { return f.of == all_nodes && f.used == when; });
+}
+
 time_point timeline::readable_from(time_point arrived) const {
     for (const period& p : whole_) {
         if ((p.what & client_frozen) != 0 && p.from <= arrived)

@@ -66,6 +66,8 @@ class timeline {
     /// For each connection to these nodes that was broken and in use during that time: from when, and until the client
     /// closed it.
     [[nodiscard]] std::vector<period> broken_connections(node_set nodes, time_point from, time_point to) const;
+    /// Whether the user has called disconnect() at this moment.
+    [[nodiscard]] bool was_disconnected_at(time_point when) const;
     /// When the client could first read what had arrived at that time: it may have been frozen.
     [[nodiscard]] time_point readable_from(time_point arrived) const;
     /// The primaries that had the key or imported it during that time.
