@@ -177,6 +177,21 @@ SCENARIO(silence, of_a_dead_connection_lets_reads_after_a_timed_out_write_with_a
     EXPECT_EQ(ending_of(replies[after]), "ok");
 }
 
+// The last read is sent in a script, since the write for its slot has a record.
+SCENARIO(silence, of_a_dead_connection_lets_a_read_before_a_timed_out_read_with_a_record_go_on) {
+    async_client c{servers.settings("repeat=exactly_once")};
+    call(c, incr("n")).value();
+    pass(10ms);
+    node.connections.drop_packets();
+    pipeline all;
+    all.add(incr("m").within(100ms));
+    all.add(incr("n").within(100ms));
+    const auto other = all.add(get("other"));
+    all.add(get("n").within(100ms));
+    const auto replies = call(c, all);
+    EXPECT_EQ(ending_of(replies[other]), "ok");
+}
+
 SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     client c{servers.settings()};
     session own = c.new_session();

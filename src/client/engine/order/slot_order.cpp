@@ -441,7 +441,9 @@ void slot_order::end_overtaken(request& r) noexcept {
 }
 
 void slot_order::timed_out(request& r) noexcept {
-    const bool reads = routing::second_run_of(r.facts()) == routing::second_run::reads;
+    // A script has the facts of a read only if all its commands read.
+    const bool reads = r.is_wrapped() ? r.facts().info->has(command_flags::readonly)
+                                      : routing::second_run_of(r.facts()) == routing::second_run::reads;
     if (settings_.at_least_once || !r.has_caller() || reads) return;
     r.order.caller->has_timed_out(r.number(), keys_of(r));
     if (!r.is_wrapped()) r.order.caller->timed_out_without_record = true;
