@@ -72,6 +72,20 @@ bool is_in_lane_at_replica(const failed_call& f) {
     return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && was_at_replica;
 }
 
+// Another lane has got a REDIRECT. This one opens the connection of a session at the former primary, which accepts
+// none.
+bool is_refused_in_lane_at_replica(const failed_call& f) {
+    if (!f.run.plan.is_single_server() || f.run.settings().lanes == 1 || f.call.how < way::session) return false;
+    const auto is_from_that_node = [&f](const sighting& at) {
+        return at.when < f.began && at.refusal.starts_with("REDIRECT") && at.by->index() != f.call.primary &&
+               f.failure.node() == at.by->at.text() &&
+               (f.run.history.during(set_of(at.by->index()), f.began, f.ended) & no_new_connections) != 0;
+    };
+    return !f.failure.may_have_run() && std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
+        return r.by == f.call.by && std::ranges::any_of(r.seen, is_from_that_node);
+    });
+}
+
 // Its script has got READONLY where the command alone would have got REDIRECT.
 bool is_script_without_redirect(const failed_call& f) {
     const bool may_have_record = f.call.options.exactly_once ||
@@ -200,7 +214,8 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (is_reading_transaction(f)) return known_fault::reading_transaction;
     if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
-    if (is_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f)) return known_fault::lane_at_replica;
+    if (is_in_lane_at_replica(f) || is_refused_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f))
+        return known_fault::lane_at_replica;
     if (is_script_without_redirect(f)) return known_fault::script_without_redirect;
     if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
     if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
