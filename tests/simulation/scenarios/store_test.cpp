@@ -242,6 +242,22 @@ SCENARIO(store, write_behind_an_unconfirmed_one_is_confirmed_after_a_failback) {
     EXPECT_EQ(replies.failed(1) ? ending_of(replies.failure(1)) : "ok", "ok");
 }
 
+// The session gets the connection of the first write, which knows the replication ID from before the failback.
+SCENARIO(store, exec_of_a_session_is_confirmed_after_a_failback) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings()};
+    c.execute(incr("n").apart().confirmed_by(1));
+    for (server* const next : {&servers.replica(), &servers.primary()}) {
+        next->take_over();
+        pass(1s);
+    }
+    servers.primary().set_round_trip(20ms);
+    session own = c.new_session();
+    own.execute(raw("MULTI"));
+    own.execute(raw("INCR", "n"));
+    EXPECT_EQ(ending_of(own.try_execute(raw("EXEC").confirmed_by(1))), "ok");
+}
+
 // The third server hears of the first takeover only from the former primary, and so claims no slots in the second.
 SCENARIO(store, writes_wait_while_a_replica_is_left_as_a_primary_without_slots) {
     deployment servers{{.shards = 3, .replicas = 2}};

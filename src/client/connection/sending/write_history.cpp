@@ -27,7 +27,9 @@ void write_history::before(const request& r) {
     // Also before other commands, which would later be taken for confirmed writes in flight.
     const replica_listener* const waiting = owner_.replicas_asked_by();
     has_written_ = has_written_ && (!mux_.empty() || (waiting != nullptr && waiting->has_writes()));
-    const bool begins_transaction = r.facts().info->id == command_id::multi && context_.settings().confirmed_by != 0;
+    // Nothing can be asked after MULTI, and EXEC may be a confirmed write. It must not be compared with an old ID.
+    const bool begins_transaction =
+        r.facts().info->id == command_id::multi && (context_.settings().confirmed_by != 0 || !id_.empty());
     if (has_written_ || (!r.is_confirmed() && !begins_transaction) || !owner_.ready() || queue_.is_parked()) return;
     const auto now = io::clock::now();
     first_write_ = now;
