@@ -74,13 +74,14 @@ time_point first_use_after(const failed_call& f, const sighting& answer) {
 }
 
 // Only the URL leads to the servers, a former primary has named the new one, and the client's attempt to connect to it
-// has not ended before the call.
+// has not ended before the call, or the client could not yet have asked the URL on a new connection.
 bool is_sent_to_unusable_address(const failed_call& f) {
     if (!f.run.plan.is_single_server() || !f.run.plan.servers.remapped || f.run.servers.nodes.takeovers().empty())
         return false;
-    const auto leads_there = [&f](const sighting& at) {
+    const duration to_ask_url = f.run.plan.servers.wire.name_lookup + 4 * f.run.plan.round_trip();
+    const auto leads_there = [&](const sighting& at) {
         return !at.as_primary && (!at.ran || !at.refusal.empty()) && at.when < f.ended &&
-               first_use_after(f, at) + f.run.settings().connect_timeout >= f.began;
+               first_use_after(f, at) + f.run.settings().connect_timeout + to_ask_url >= f.began;
     };
     return std::ranges::any_of(f.run.calls.all(),
                                [&](const call_record& r) { return std::ranges::any_of(r.seen, leads_there); });
