@@ -56,6 +56,7 @@ enum class known_fault : std::uint8_t {
     new_sentinels_doubted,
     false_promotion,
     redirect_behind_pause,
+    outdated_replication_id,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -107,6 +108,7 @@ inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "new_sentinels_doubted", 1},
     {law::no_harm, "false_promotion", 1},
     {law::no_harm, "redirect_behind_pause", 1},
+    {law::no_harm, "outdated_replication_id", 1},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

@@ -1,6 +1,7 @@
 #include "laws/known_faults.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -207,6 +208,12 @@ bool was_behind_mixed_writes(const failed_call& f) {
     return false;
 }
 
+// Its server was replaced and became the primary again in the second for which a connection keeps a replication ID.
+bool has_outdated_replication_id(const failed_call& f) {
+    const time_point asked = f.began - std::chrono::seconds{1} - f.run.plan.round_trip();
+    return f.says("has been a replica since") && (f.run.history.replaced(asked, f.began) & set_of(f.call.primary)) != 0;
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
@@ -224,6 +231,7 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (was_behind_mixed_writes(f)) return known_fault::mixed_writes_wait;
     if (has_doubted_new_sentinels(f)) return known_fault::new_sentinels_doubted;
     if (f.has_timed_out_in_pause_of_former_node()) return known_fault::redirect_behind_pause;
+    if (has_outdated_replication_id(f)) return known_fault::outdated_replication_id;
     return std::nullopt;
 }
 

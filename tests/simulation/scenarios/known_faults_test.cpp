@@ -19,6 +19,19 @@ SCENARIO(known_faults, lost_script_fails_no_call_that_a_plain_write_for_its_key_
     KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
 }
 
+SCENARIO(known_faults, write_is_confirmed_just_after_a_failback) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings("confirmed_by=1")};
+    servers.primary().set_round_trip(20ms);
+    c.execute(incr("n"));
+    for (server* const next : {&servers.replica(), &servers.primary()}) {
+        next->take_over();
+        pass(300ms);
+    }
+    const std::string ending = ending_of(c.try_execute(incr("n")));
+    KNOWN_FAULT("connection_lost, has run", EXPECT_EQ(ending, "ok"));
+}
+
 SCENARIO(known_faults, read_of_a_pipeline_is_repeated_although_writes_for_other_slots_time_out) {
     deployment servers{one_server};
     client c{servers.settings()};
