@@ -30,6 +30,23 @@ SCENARIO(handover, write_waits_at_a_node_that_imports_its_first_slot) {
     EXPECT_EQ(ending, "ok");
 }
 
+// The client knows the node as a replica when ASK leads there. The next topology omits it.
+SCENARIO(handover, blocking_command_stays_at_a_former_replica_that_imports_its_first_slot) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("blocking_check_interval=0")};
+    call(c, get("b")).value();
+    server& added = servers.replica(1);
+    servers.world().nodes.begin_shard(added.node());
+    for (const auto chunk : servers.primary().node().word().chunks)
+        ASSERT_TRUE(servers.world().nodes.migrate(chunk, added.node().index(), 1min, true));
+    const auto popped = start(c, blpop({"{b}jobs"}, 0s));
+    pass(1s);
+    c.refresh_topology();
+    pass(2s);
+    call(c, rpush("{b}jobs", {"job"})).value();
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+}
+
 SCENARIO(handover, writes_for_one_key_keep_their_order_in_a_failover) {
     deployment servers{three_shards};
     async_cluster c{servers.settings()};
