@@ -84,6 +84,12 @@ bool failed_call::has_met_broken_connection() const {
     const bool may_be_old = run.plan.is_single_server() && failure.node() == run.settings().seeds.front().text() &&
                             needs_own_connection(run, call);
     const node_set former = may_be_old ? run.history.owners_of(call.key, scheduler::start, began) : former_nodes;
+    // Such an exclusive connection is dead, too, while no packet reaches that node.
+    const bool is_exclusive = call.options.apart || call.blocks() || call.how >= way::session;
+    const bool has_arrived = !call.seen.empty() && call.seen.front().when <= ended;
+    if (may_be_old && is_exclusive && failure == errc::connection_lost && !has_arrived &&
+        (run.history.during(former & ~nodes, began, ended) & unreachable) != 0)
+        return true;
     return !run.history.broken_connections(nodes | former, began, ended).empty();
 }
 
