@@ -20,7 +20,21 @@ bool takes_commands(const replica_wait& link) noexcept {
 
 // --- the queue ---
 
-void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
+// Before the later calls for its keys, which may have stayed here while it waited for a retry.
+std::size_t commit_group::place_for(const request& r) const noexcept {
+    std::size_t place = queue_.size();
+    for (std::size_t i = queue_.size(); i-- > front_;) {
+        const request* const other = queue_[i].who;
+        if (other == nullptr || !other->route.attempt.is_ordered() ||
+            !routing::may_share_keys(other->route.attempt.ordered_by(), r.route.attempt.ordered_by()))
+            continue;
+        if (other->number() <= r.number()) break;
+        place = i;
+    }
+    return place;
+}
+
+void commit_group::enter(request& r, std::uint64_t turn, bool after_shared, bool returns) {
     const connection* const shared = after_shared ? engine_.nodes().shared_connection(node_) : nullptr;
     const std::uint64_t end = shared == nullptr || shared->backlog() == 0 ? 0
                               : !shared->has_unwritten()                  ? shared->next()
@@ -32,14 +46,20 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
         }
     }
     const bool had_unanswered = has_unanswered();
-    queue_.push_back({.who = &r, .turn = turn, .shared_end = end});
+    const std::size_t place = returns ? place_for(r) : queue_.size();
+    // It shares the turn of the request that it precedes, so that the queue stays sorted.
+    const entry own{.who = &r, .turn = place != queue_.size() ? queue_[place].turn : turn, .shared_end = end};
+    queue_.insert(queue_.begin() + static_cast<std::ptrdiff_t>(place), own);
+    for (std::size_t i = place; i < queue_.size(); ++i) {
+        if (queue_[i].who != nullptr) queue_[i].who->position = i;
+    }
+    latest_ = std::max(latest_, r.number());
     if (!had_unanswered) first_open_ = turn;
     next_turn_ = turn + 1;
     has_unknown_ends_ = has_unknown_ends_ || end == not_known;
     ++queued_;
     queued_bytes_ += r.wire_size();
     r.wire.on = nullptr;
-    r.position = queue_.size() - 1;
     r.order.waits_for = node_;
     r.move_to(*this);
 }
@@ -76,7 +96,7 @@ void commit_group::send_back_moved() noexcept {
     };
     std::uint64_t last = 0;
     while (true) {
-        const auto later = std::ranges::upper_bound(queue_, last, {}, &entry::turn);
+        const auto later = std::ranges::lower_bound(queue_, last, {}, &entry::turn);
         const auto next = std::find_if(later, queue_.end(), has_moved);
         if (next == queue_.end()) return;
         last = next->turn;

@@ -30,7 +30,10 @@ class commit_group final : public side_channel, private request_holder {
     /// Takes over the request, unless this throws. step() sends it.
     /// @param turn          greater than that of any earlier request
     /// @param after_shared  it must not overtake what the shared connection has
-    void enter(request& r, std::uint64_t turn, bool after_shared);
+    /// @param returns       calls for its keys that have started later may be queued, which it has to precede
+    void enter(request& r, std::uint64_t turn, bool after_shared, bool returns);
+    /// Whether a request that has started after this one has ever entered.
+    [[nodiscard]] bool has_had_later(const request& r) const noexcept { return r.number() < latest_; }
     /// Requests before this turn have their replies, or have left.
     [[nodiscard]] std::uint64_t first_open() const noexcept;
     [[nodiscard]] bool has_unanswered() const noexcept { return queued_ != 0 || !has_all_replies(); }
@@ -72,6 +75,7 @@ class commit_group final : public side_channel, private request_holder {
     };
     static constexpr std::uint64_t not_known = ~std::uint64_t{0};  // requests wait at that connection
 
+    [[nodiscard]] std::size_t place_for(const request& r) const noexcept;
     [[nodiscard]] bool has_all_replies() const noexcept;
     [[nodiscard]] bool is_due(const entry& e) const noexcept;
     [[nodiscard]] bool can_fix_ends() const noexcept;
@@ -101,6 +105,7 @@ class commit_group final : public side_channel, private request_holder {
     std::vector<std::unique_ptr<replica_wait>> spare_;  // has room for all links
     replica_wait* current_ = nullptr;                   // has got the last request; only it has unanswered ones
 
+    std::uint64_t latest_ = 0;  // the greatest request::number()
     std::uint64_t next_turn_ = 0;
     std::uint64_t first_open_ = 0;  // at least
     // When `current_` has answered everything before this position, so have all requests before this turn.

@@ -117,7 +117,8 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
     const bool after_shared =
         !engine_.has_waiters() || r.has_caller() || engine_.recovery().abandoned().precede(r.facts());
     r.route.asking = s.asking;
-    group.enter(r, ++turns_, after_shared);
+    const bool returns = group.has_had_later(r) && r.route.attempt.is_ordered() && is_before(r.facts(), s.node);
+    group.enter(r, ++turns_, after_shared, returns);
     if (r.is_wrapped() && r.wants(demand::for_group) && r.facts().route == key_route::cross_slot) {
         for (const routing::key_id key : r.wrapped()->keys()) entered_.note(routing::slot_of(key), turns_);
     } else {

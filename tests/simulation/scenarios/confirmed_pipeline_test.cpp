@@ -83,5 +83,26 @@ SCENARIO(confirmed_pipeline, write_that_returns_from_the_commit_group_stays_befo
     EXPECT_EQ(ending_of(refused.get()), "ok");
 }
 
+// The second write stays in the commit group while the client tries to connect, and the first one returns meanwhile.
+// The next attempt to connect begins 210 ms after the writes.
+SCENARIO_FOR(confirmed_pipeline, write_from_a_lost_connection_stays_before_a_confirmed_one, int wait, 100, 195, 205) {
+    server& primary = servers.primary();
+    primary.set_round_trip(40ms);
+    async_client c{servers.settings()};
+    call(c, incr("first")).value();
+    primary.cut_off();
+    EXPECT_EQ(ending_of(call(c, incr("other").within(1s))), "timed_out, may have run");
+    const auto silent = start(c, get("other").within(30s));
+    pass(4s);
+    const auto first = start(c, append("k", "1"));
+    const auto second = start(c, append("k", "2").confirmed_by(1));
+    pass(std::chrono::milliseconds{wait});
+    primary.end_cut();
+    primary.connections.close();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(second.get()), "ok");
+    EXPECT_EQ(primary.value_of("k"), "12");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::confirmed_pipeline_test
