@@ -96,5 +96,18 @@ SCENARIO(single_server, confirms_a_write_on_a_connection_that_is_about_to_be_rep
     EXPECT_EQ(successor.connections.open(), connections - 1);
 }
 
+// The write waits for the reply to the read, whose REDIRECT names the primary. So the replica never refuses the write.
+SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_that_it_has_not_seen) {
+    fail_over();
+    async_client c{settings()};
+    call(c, raw("PING")).value();
+    const auto read = start(c, get("k"));
+    EXPECT_EQ(ending_of(call(c, set("k", "1").confirmed_by(1))), "ok");
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    former.forget_commands();
+    EXPECT_EQ(call(c, get("k")).value(), "1");
+    EXPECT_EQ(former.count_of("GET"), 0);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test

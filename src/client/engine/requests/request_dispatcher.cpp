@@ -132,6 +132,9 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
 void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
     if (r.order.detour == routing::detour::taken) r.order.detour = routing::detour::none;  // each attempt chooses again
+    // A write may have started before the first read was refused, and go to the primary without a refusal of its own.
+    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) [[unlikely]]
+        engine_.preparer().review_reader_for(r);
     if (routing::stops_script(r.facts()) && needs_own_way(r, s)) [[unlikely]] {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);
