@@ -14,8 +14,10 @@ auto joined_reads::name_of(const request& r) noexcept -> name {
 
 // The commands of a pipeline must be sent in their order. A command with its own rule for retries must not wait for the
 // retries of another. And one that waits here keeps its room in the client, which those in the shard's queue may need.
+// One with on_replica() may wait for the check of the replicas, which the others do not need.
 bool joined_reads::may_share(const request& r) const noexcept {
     if (r.has_caller() || r.facts().own_retries || r.own().apart() || engine_.apart().is_active()) return false;
+    if (r.wants(demand::replica)) return false;
     const connection* const c = engine_.nodes().shared_connection(engine_.router().primary(r.facts().slot));
     if (c == nullptr) return true;
     const bool may_fail_at_once =

@@ -71,5 +71,19 @@ SCENARIO_FOR(read_share, of_a_slow_replica_is_lost_and_comes_back_in_steps, cons
     }
 }
 
+struct cached_read {};
+
+// The first read from the replicas of a shard waits until they are checked.
+SCENARIO(cached_read, does_not_wait_for_an_identical_one_that_prefers_a_replica) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("cache=yes")};
+    call(c, set("b", "1")).value();
+    servers.replica().stop();
+    const auto first = start(c, get("b").cached(30s), on_replica());
+    EXPECT_EQ(ending_of(call(c, get("b").cached(30s).within(50ms))), "ok");
+    servers.replica().resume();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::read_share_test
