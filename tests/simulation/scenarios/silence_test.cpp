@@ -201,6 +201,23 @@ SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     EXPECT_EQ(own.execute(raw("EXEC")).view().size(), 1U);
 }
 
+struct given_up_write {};
+
+// The client does not know the keys of the session's command, but it knows its node.
+SCENARIO(given_up_write, holds_up_no_session_at_another_node) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, incr("b").apart()).value();
+    async_session own = c.new_session();
+    call(own, raw("WATCH", "a")).value();
+    servers.primary(0).stop();
+    EXPECT_EQ(ending_of(call(c, incr("b").apart().within(50ms))), "timed_out, may have run");
+    const auto held = start(c, get("b"));
+    EXPECT_EQ(ending_of(call(own, raw("SIM.MOVABLE", "a", "1").within(50ms))), "ok");
+    servers.primary(0).resume();
+    EXPECT_EQ(held.get().value(), "2");
+}
+
 struct refused_client_list {};
 
 SCENARIO(refused_client_list, is_asked_again_before_a_silent_connection_is_closed) {

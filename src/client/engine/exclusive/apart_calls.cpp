@@ -147,7 +147,8 @@ bool apart_calls::must_wait(const request& r) const noexcept {
     const auto precedes = [&](const unsettled_connection& d) {
         return d.writes.precede(keys) && !d.is_answered() && (is_anywhere || node == d.node);
     };
-    return (held_keys_ && held_keys_->meets(has_node ? facts.slot : keys)) ||
+    // A session has no order with the calls that wait here.
+    return (r.session() == nullptr && held_keys_ && held_keys_->meets(has_node ? facts.slot : keys)) ||
            std::any_of(on_exclusive_.begin(), on_exclusive_.end(), precedes);
 }
 
