@@ -214,6 +214,20 @@ bool has_outdated_replication_id(const failed_call& f) {
     return f.says("has been a replica since") && (f.run.history.replaced(asked, f.began) & set_of(f.call.primary)) != 0;
 }
 
+// It was not sent, since an earlier call for its slot has no redirect yet from a former node that pauses writes.
+bool follows_call_in_pause_of_former_node(const failed_call& f) {
+    if (!f.run.plan.is_cluster() || f.failure != errc::timed_out || f.failure.may_have_run() || !f.call.seen.empty())
+        return false;
+    const auto& all = f.run.calls.all();
+    return std::any_of(all.begin(), all.begin() + f.call.number, [&f](const call_record& r) {
+        if (r.by != f.call.by || r.ended_before(f.call) || !f.run.share_a_slot(r, f.call)) return false;
+        const auto is_answered = [&f](const sighting& at) { return at.when < f.ended; };
+        const node_set former = f.former_nodes & f.run.history.owners_of(r.key, r.started, r.started);
+        return std::ranges::none_of(r.seen, is_answered) && former != 0 &&
+               (f.run.history.during(former, f.ended - f.run.plan.round_trip(), f.ended) & writes_paused) != 0;
+    });
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
@@ -230,7 +244,8 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_old_shared_connection(f)) return known_fault::old_shared_connection;
     if (was_behind_mixed_writes(f)) return known_fault::mixed_writes_wait;
     if (has_doubted_new_sentinels(f)) return known_fault::new_sentinels_doubted;
-    if (f.has_timed_out_in_pause_of_former_node()) return known_fault::redirect_behind_pause;
+    if (f.has_timed_out_in_pause_of_former_node() || follows_call_in_pause_of_former_node(f))
+        return known_fault::redirect_behind_pause;
     if (has_outdated_replication_id(f)) return known_fault::outdated_replication_id;
     return std::nullopt;
 }
