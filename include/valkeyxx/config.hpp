@@ -33,7 +33,8 @@ enum class repeat_policy : std::uint8_t {
     /// the client repeats it only if that is safe, as for GET and most SET (see docs/reference/guarantees.md). Other
     /// commands fail with `connection_lost`, and `may_have_run()` is true.
     at_most_once,
-    /// the client repeats it even if that is not safe, so a counter may count twice. Sessions are not repeated.
+    /// the client repeats it even if that is not safe, so a counter may count twice. In a session, it repeats only the
+    /// first command.
     at_least_once,
     /// the client repeats it until it has a reply, and the server runs it only once. SET and similar writes get this
     /// protection only if they are confirmed or have `exactly_once()`. Commands that cannot get it, such as those that

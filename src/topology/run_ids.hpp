@@ -1,8 +1,8 @@
 // Whether a connection leads to the server that the sentinels mean. A host name may be outdated, and lead to the
 // primary of another service, which only its run ID tells apart.
 //
-// A server gets a new run ID when it restarts, and sentinels learn that up to ten seconds later. So another ID is proof
-// only if they have seen theirs since the connection was opened.
+// A server gets a new run ID when it restarts, and sentinels learn that up to ten seconds later. So a different ID
+// proves a wrong server only if a sentinel has read the primary's ID after the connection was opened.
 #pragma once
 
 #include <algorithm>

@@ -217,7 +217,7 @@ void cluster::follow(node& n, int primary) {
     // A former primary that has not heard of its successor can get a newer epoch by an import, and so keep its shard.
     const bool gives_back = !world_.settings.single && at(primary).shard == n.shard && at(primary).is_primary();
     for (shard& s : shards_) {
-        if (s.primary == n.index()) s.primary = gives_back ? primary : nobody;  // nobody: gone to another shard
+        if (s.primary == n.index()) s.primary = gives_back ? primary : nobody;  // else it joins another shard
     }
     world_.log([&] { return n.name() + " becomes a replica of " + at(primary).name(); });
     n.primary = primary;
