@@ -120,6 +120,57 @@ SCENARIO(closed_connections, let_no_write_pass_a_call_that_waits_for_an_exclusiv
     EXPECT_EQ(servers.primary().value_of("k"), "2");
 }
 
+// The server gets the calls only after some of them have timed out.
+struct a_refused_write {
+    a_refused_write() {
+        call(c, append("k", "0").exactly_once()).value();
+        call(c, get("k")).value();
+        servers.primary().connections.hold_packets();
+    }
+
+    void release_calls() {
+        pass(300ms);
+        servers.primary().connections.release_packets();
+    }
+
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+};
+
+// The first write arrives too late to run, so the second one is out of order, and so is the third.
+SCENARIO(a_refused_write, is_sent_again_if_the_later_write_that_timed_out_has_a_record) {
+    const auto earlier = start(c, append("k", "a").exactly_once().within(20ms));
+    const auto refused = start(c, append("k", "b").exactly_once());
+    const auto later = start(c, append("k", "c").exactly_once().within(280ms));
+    release_calls();
+    EXPECT_EQ(ending_of(earlier.get()), "timed_out, may have run");
+    EXPECT_EQ(ending_of(refused.get()), "ok");
+    EXPECT_EQ(ending_of(later.get()), "timed_out, may have run");
+    EXPECT_EQ(servers.primary().value_of("k"), "0b");
+}
+
+SCENARIO(a_refused_write, fails_if_the_later_write_that_timed_out_has_no_record) {
+    servers.primary().node().scripts.clear();
+    const auto refused = start(c, append("k", "b").exactly_once());
+    const auto later = start(c, append("k", "c").within(20ms));
+    release_calls();
+    EXPECT_EQ(ending_of(refused.get()), "server_error, not run");
+    EXPECT_EQ(ending_of(later.get()), "timed_out, may have run");
+    EXPECT_EQ(servers.primary().value_of("k"), "0c");
+}
+
+SCENARIO(a_refused_write, is_sent_again_if_only_an_earlier_write_for_its_key_has_timed_out) {
+    servers.primary().node().scripts.clear();
+    const auto earlier = start(c, append("k", "a").within(20ms));
+    const auto refused = start(c, append("k", "b").exactly_once());
+    const auto later = start(c, append("other", "c").within(20ms));
+    release_calls();
+    EXPECT_EQ(ending_of(earlier.get()), "timed_out, may have run");
+    EXPECT_EQ(ending_of(refused.get()), "ok");
+    EXPECT_EQ(ending_of(later.get()), "timed_out, may have run");
+    EXPECT_EQ(servers.primary().value_of("k"), "0ab");
+}
+
 struct a_pipeline_apart {
     deployment servers{one_server};
 };

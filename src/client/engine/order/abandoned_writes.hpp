@@ -3,7 +3,9 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <list>
+#include <map>
 
 #include "client/connection/connection_mark.hpp"
 #include "client/engine/order/requests_by_slot.hpp"
@@ -13,10 +15,16 @@ namespace valkeyxx::clients {
 
 /// A connection with writes that were given up.
 struct doubtful_connection {
+    /// The positions behind the last writes for a key.
+    struct ends {
+        std::uint64_t of_all = 0;
+        std::uint64_t of_unwrapped = 0;
+    };
+
     connection_mark on;
     routing::given_up_writes writes{};
-    routing::key_marks named{};    ///< the keys that they name, by mark_of()
-    routing::key_marks unnamed{};  ///< the slots of those that name none
+    std::map<routing::order_key, ends> named{};  ///< the keys that they name, by mark_of()
+    routing::key_marks unnamed{};                ///< the slots of those that name none
 
     [[nodiscard]] static routing::order_key mark_of(routing::key_id key) noexcept {
         return static_cast<routing::order_key>((key >> 17U) % slot_count);
@@ -38,7 +46,11 @@ class abandoned_writes {
         if (known == all_.end()) known = all_.insert(known, {.on = connection_mark{*write.wire.on}});
         known->writes.add(routing::keys_reached_by(write.facts()), write.position);
         const auto keys = named_keys_of(write);
-        for (const routing::key_id key : keys) known->named.add(doubtful_connection::mark_of(key));
+        for (const routing::key_id key : keys) {
+            doubtful_connection::ends& end = known->named[doubtful_connection::mark_of(key)];
+            end.of_all = std::max(end.of_all, write.position + 1);
+            if (!write.is_wrapped()) end.of_unwrapped = std::max(end.of_unwrapped, write.position + 1);
+        }
         if (keys.empty()) known->unnamed.add(routing::keys_reached_by(write.facts()));
     }
     /// There was no memory to record a write. From now on, every command may follow one.
@@ -55,12 +67,17 @@ class abandoned_writes {
         return std::ranges::any_of(all_, [&](const auto& d) { return d.is_open_on(c) && d.writes.precede(keys); });
     }
 
-    /// The same for one key. Two keys may be taken for the same.
-    [[nodiscard]] bool have_key_on(const connection& c, routing::key_id key) const noexcept {
+    /// Whether such a write for the key may run before the next attempt of a request that the server has just refused.
+    /// A wrapped write cannot pass a wrapped request: see once_order. Two keys may be taken for the same.
+    [[nodiscard]] bool may_pass(const request& refused, routing::key_id key) const noexcept {
+        const connection& c = *refused.wire.on;
         return std::ranges::any_of(all_, [&](const doubtful_connection& d) {
             const routing::order_key slot = routing::slot_of(key);
-            return d.is_open_on(c) && d.writes.precede(slot) &&
-                   (d.named.meets(doubtful_connection::mark_of(key)) || d.unnamed.meets(slot));
+            if (!d.is_open_on(c) || !d.writes.precede(slot)) return false;
+            if (d.unnamed.meets(slot)) return true;
+            const auto found = d.named.find(doubtful_connection::mark_of(key));
+            if (found == d.named.end()) return false;
+            return c.oldest() < (refused.is_wrapped() ? found->second.of_unwrapped : found->second.of_all);
         });
     }
 

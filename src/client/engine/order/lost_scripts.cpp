@@ -27,7 +27,7 @@ bool was_refused(const request& r, reply_view reply) {
 bool has_given_up_write_for(engine& e, const request& r) {
     const abandoned_writes& given_up = e.recovery().abandoned();
     if (const auto keys = named_keys_of(r); !keys.empty())
-        return std::ranges::any_of(keys, [&](routing::key_id key) { return given_up.have_key_on(*r.wire.on, key); });
+        return std::ranges::any_of(keys, [&](routing::key_id key) { return given_up.may_pass(r, key); });
     return given_up.precede_on(*r.wire.on, r.route.attempt.ordered_by());
 }
 
