@@ -108,6 +108,15 @@ bool may_be_locked_out(const world& w) {
     return std::any_of(planned.begin(), planned.end(), [](const auto& f) { return f.kind == fault::locked_out; });
 }
 
+bool is_overtaken(const error& why) {
+    return why.text().find("a later command of its caller may have run") != std::string::npos;
+}
+
+// A separate call that the server has found out of order. check_history() looks for the write that has passed it.
+bool is_overtaken_out_of_order(const record& r) {
+    return r.pipeline == 0 && r.failure && r.failure->server_code() == "ONCEORDER" && is_overtaken(*r.failure);
+}
+
 void completed(world& w, command_number n) {
     record& r = w.commands.of(n);
     r.done = scheduler::now();
@@ -168,8 +177,8 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
         case errc::server_error:  // the last of many; or later ones of its pipeline have run, and it must not any more
             expected = rejected || w.settings.client.max_retries < 1000 ||
                        why.text().find("config::when_down is fail") != std::string::npos ||
-                       ((r.pipeline != 0 || why.server_code() == "NOSCRIPT") &&
-                        why.text().find("a later command of its caller may have run") != std::string::npos);
+                       ((r.pipeline != 0 || why.server_code() == "NOSCRIPT") && is_overtaken(why)) ||
+                       is_overtaken_out_of_order(r);
             break;
         case errc::access_denied:
             expected = rejected || w.settings.client.max_retries < 1000;  // the reason of the last of many attempts
@@ -210,6 +219,23 @@ double most_waits(const plan& p, duration time) {
     return std::min(shortest, grown) + maps;
 }
 
+// Whether a write for a key of the call has started after it and before its end, and may have run first. With a record,
+// that takes an error that says so.
+bool has_later_write(const history& commands, command_number n) {
+    const record& r = commands.of(n);
+    const auto is_key_of_call = [&](std::size_t key) {
+        if (r.transaction == 0) return r.has_key(key);
+        return std::ranges::any_of(
+            commands.all(), [&](const record& part) { return part.transaction == r.transaction && part.has_key(key); });
+    };
+    return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
+        const bool writes = changes_its_key(later.what) || later.transaction != 0;
+        const bool may_have_run = later.failure ? later.failure->may_have_run() : !later.recorded;
+        return writes && may_have_run && later.submitted <= r.done &&
+               (is_key_of_call(later.key) || std::ranges::any_of(later.more_keys, is_key_of_call));
+    });
+}
+
 }  // namespace
 
 void check_history(world& w, const stats& s) {
@@ -227,6 +253,7 @@ void check_history(world& w, const stats& s) {
         }
         const auto fail = [&](const std::string& what) { w.judgement.fail(what + ": " + w.commands.describe(n)); };
         if (r.completions != 1) fail("a command was not completed");
+        if (is_overtaken_out_of_order(r) && !has_later_write(w.commands, n)) fail("no later write has overtaken it");
         // A command starts again after a broken connection, and when a new map drops the node whose connection it waits
         // for. The servers cannot see that.
         if (r.most_redirects > redirects * (1 + s.refreshes) && s.disconnects == 0) {
