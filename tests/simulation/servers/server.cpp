@@ -178,7 +178,8 @@ bool answer_oddly(world& w, server_session& s, const std::vector<std::string_vie
 void answer(world& w, node& n, server_session& s, const std::vector<std::string_view>& words, std::string& out) {
     if (answer_oddly(w, s, words, out)) return;
     const std::size_t before = out.size();
-    call c{w, n, s, words, out, number_in(words.back())};
+    // Only the client itself sends EXISTS. It takes the key from a refused script, along with the number in that key.
+    call c{w, n, s, words, out, words[0] == "EXISTS" ? 0 : number_in(words.back())};
     if (w.settings.replica_reads) {
         w.nodes.replicate(n);  // otherwise only as often as news is passed on
         w.reads.compare_map();
