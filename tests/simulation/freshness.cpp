@@ -94,6 +94,11 @@ void freshness::gained(chunk_index c, const node& n) {
     gains_.push_back({.chunk = c, .node = n.index(), .when = scheduler::now()});
 }
 
+bool freshness::is_primary_in_map(const node& n, std::uint16_t slot) const {
+    const auto head = map_ != nullptr ? map_->primary(slot) : routing::no_node;
+    return head != routing::no_node && map_->at(head).host == (world_.settings.host_names ? n.name() : n.at.host());
+}
+
 void freshness::compare_map() {
     for (std::size_t k = 0; map_ != nullptr && k < routes_.size(); ++k) {
         const auto head = map_->primary(world_.keys.keys()[k].slot);

@@ -70,6 +70,8 @@ class freshness {
 
     /// The map by which the client goes; null: it has none any more.
     void watch(const routing::router* map) noexcept { map_ = map; }
+    /// Whether that map gives the slot to the node.
+    [[nodiscard]] bool is_primary_in_map(const node& n, std::uint16_t slot) const;
 
     // Told by the servers.
     void wrote(const call& c);
