@@ -1,5 +1,6 @@
 // Which commands are sent again after their connection was lost, and in which order.
 #include "scenarios/support/scenario.hpp"
+#include "servers/server_commands.hpp"
 
 namespace valkeyxx::scenarios::repeat_test {
 namespace {
@@ -192,6 +193,28 @@ SCENARIO(a_pipeline_apart, gives_back_the_connection_of_its_retry) {
     EXPECT_FALSE(replies.get().failed(1));
     EXPECT_FALSE(replies.get().failed(2));
     EXPECT_EQ(ending_of(call(c, incr("k").apart())), "ok");
+}
+
+struct a_repeated_write {};
+
+// The first write brings the script to the new connection. The server loses it before the second one.
+SCENARIO_FOR(a_repeated_write, whose_script_is_lost_runs_before_a_later_read, bool has_run, false, true) {
+    deployment servers{one_server};
+    async_client c{servers.settings("repeat=exactly_once")};
+    call(c, append("k", "0")).value();
+    call(c, get("k")).value();
+    server& only = servers.primary();
+    has_run ? only.connections.lose_next_reply() : only.connections.drop_packets();
+    const int before = only.connections.accepted();
+    servers.world().on_answer = [&, is_lost = false](const simulation::call& answered, std::string_view) mutable {
+        if (only.connections.accepted() == before || answered.word(0) != "EVAL") return;
+        if (!std::exchange(is_lost, true)) only.node().scripts.clear();
+    };
+    const auto first = start(c, append("k", "a"));
+    const auto second = start(c, append("k", "b"));
+    EXPECT_EQ(call(c, get("k")).value(), "0ab");
+    EXPECT_EQ(first.get().value(), 2);
+    EXPECT_EQ(second.get().value(), 3);
 }
 
 }  // namespace

@@ -41,14 +41,16 @@ bool must_not_run_late(const engine& e, const request& r) noexcept {
 bool wait_for_later_calls(engine& e, request& refused) {
     connection& on = *refused.wire.on;
     if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return true;
-    // If an earlier attempt has run, that was in its order.
-    refused.order.lacks_script = refused.keeps_order_with_calls() && !refused.may_have_run_before();
+    refused.order.lacks_script = refused.keeps_order_with_calls();
     // These writes have named it, or have waited for its reply.
     const bool is_first = refused.is_wrapped() && ((e.runs_once() && refused.is_confirmed()) ||
                                                    (refused.has_caller() && refused.order.caller->timed_out != 0));
     if (refused.order.lacks_script && !is_first && has_given_up_write_for(e, refused)) {
-        e.order().end_overtaken(refused);
-        return false;
+        refused.order.lacks_script = false;
+        if (!refused.may_have_run_before()) {  // as in slot_order::fail_lost_scripts_before()
+            e.order().end_overtaken(refused);
+            return false;
+        }
     }
     if (refused.order.behind_lost_script && e.order().is_held(refused)) return true;
 

@@ -79,6 +79,11 @@ class retry_queue final : public request_holder {
     [[nodiscard]] std::vector<request*> earlier_of_caller(const request& r);
     /// The first of them whose number is higher than `after`; nullptr if there is none.
     [[nodiscard]] request* earlier_of_caller(const request& r, std::uint64_t after) noexcept;
+    /// The request goes on waiting, but without `lacks_script`.
+    void forget_lost_script(request& r) noexcept {
+        lost_scripts_.remove(r);
+        r.order.lacks_script = false;
+    }
     /// The first request with `lacks_script` that was submitted before `r` and may share this with it; or nullptr.
     [[nodiscard]] request* lost_script_before(const request& r, requests_by_slot::sharing what) const noexcept {
         return lost_scripts_.first_before(r, what);
