@@ -40,5 +40,38 @@ SCENARIO(an_old_refusal, that_lasts_delays_a_read_by_one_round_trip) {
     EXPECT_EQ(ending_of(second.get()), "timed_out, not run");
 }
 
+struct refused_writes {
+    void refuse() { servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::read_only)] = 100; }
+
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+};
+
+// READONLY makes the client connect again, and the first transaction on each connection is sent alone.
+SCENARIO(refused_writes, in_a_transaction_do_not_keep_reads_from_each_new_connection) {
+    servers.primary().set_round_trip(50ms);
+    refuse();
+    transaction write;
+    write.add(incr("k"));
+    const auto refused = start(c, write);
+    for (int i = 0; i < 10; ++i) {
+        EXPECT_EQ(ending_of(call(c, get("k").within(600ms))), "ok");
+        pass(70ms);
+    }
+    EXPECT_FALSE(refused.get().has_value());
+}
+
+SCENARIO(refused_writes, with_and_without_records_let_reads_pass) {
+    call(c, set("k", "1").exactly_once()).value();
+    refuse();
+    const auto with_record = start(c, set("k", "2").exactly_once());
+    const auto without = start(c, incr("k"));
+    pass(100ms);
+    EXPECT_EQ(ending_of(call(c, get("k").within(1s))), "ok");
+    servers.primary().node().trouble = {};
+    EXPECT_EQ(ending_of(with_record.get()), "ok");
+    EXPECT_EQ(without.get().value(), 3);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::refusal_test

@@ -110,6 +110,12 @@ bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
     return true;
 }
 
+bool slot_order::passes_refused_writes(const request& r) const noexcept {
+    if (!r.facts().info->has(command_flags::readonly) || r.is_wrapped() || r.order.follows_write) return false;
+    const routing::node_id node = primary_for(r);
+    return node != routing::no_node && router_.status(node).refuses_only_writes() && retries_.holds_for(node);
+}
+
 bool slot_order::is_kept_by_retries(request& r) {
     if (!barriers_.empty() && r.route.attempt.is_ordered() && is_held(r)) {
         const routing::order_key keys = r.route.attempt.ordered_by();
@@ -117,7 +123,7 @@ bool slot_order::is_kept_by_retries(request& r) {
         return true;
     }
     if (retries_.empty()) return false;
-    const bool follows_key_holder = r.keeps_order_with_calls() && retries_.holds_key_of(r);
+    const bool follows_key_holder = r.keeps_order_with_calls() && retries_.holds_key_of(r) && !passes_refused_writes(r);
     if (!follows_key_holder && !retries_.blocks(r)) return false;
     r.order.holds_keys = r.order.holds_keys || follows_key_holder;
     wait(r, true);  // the request that waits already determines whether others have to

@@ -210,6 +210,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
 
   private:
     [[nodiscard]] bool passes(request& r, origin from, const routing::step& next);
+    [[nodiscard]] bool passes_refused_writes(const request& r) const noexcept;
     // Each of these returns true if the request waits, or has failed.
     [[nodiscard]] bool is_kept_by_first_attempt(request& r, routing::node_id next);
     [[nodiscard]] bool is_kept_by_retries(request& r);
