@@ -252,7 +252,7 @@ void scatter::add_waits_apart() {
                                  .node = node,
                                  .counts_on = connection_mark{*on},
                                  .leases = &leases,
-                                 .lease = &leases.lease_for(node)});
+                                 .lease = &leases.lease_for(node, false)});
     }
     wait_->asks_apart = true;
 }

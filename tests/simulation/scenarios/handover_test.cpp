@@ -180,5 +180,45 @@ SCENARIO_FOR(handover, sentinels_are_asked_again_on_new_connections, std::size_t
     EXPECT_EQ(servers.replica().value_of("k"), "after");
 }
 
+// The second write waits in the client, since the shared connection has a paused write for another slot.
+SCENARIO(handover, unsent_confirmed_write_does_not_wait_for_other_slots_at_the_former_primary) {
+    deployment servers{{.shards = 3, .replicas = 2}};
+    async_cluster c{servers.settings()};
+    call(c, incr("b")).value();
+    servers.primary().pause_writes(4s);
+    const auto confirmed = start(c, incr("06S").confirmed_by(1));
+    pass(10ms);
+    const auto shared = start(c, incr("f"));
+    const auto unsent = start(c, incr("b").confirmed_by(1).within(2s));
+    pass(10ms);
+    servers.replica().take_over();
+    EXPECT_EQ(ending_of(unsent.get()), "ok");
+    EXPECT_EQ(ending_of(confirmed.get()), "ok");
+    EXPECT_EQ(ending_of(shared.get()), "ok");
+    EXPECT_EQ(servers.replica().value_of("b"), "2");
+}
+
+// The primary names its replica too early. The pipeline already has a connection with READONLY to that node.
+SCENARIO(handover, read_for_the_primary_does_not_use_the_replica_connection_of_its_pipeline) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, set("b", "old")).value();
+    call(c, get("b").read(read_from::prefer_replica)).value();
+    pass(2s);
+    servers.replica().stall_replication();
+    call(c, set("b", "new")).value();
+    simulation::node& owner = servers.primary().node();
+    for (const auto chunk : owner.word().chunks) owner.lies[chunk] = servers.replica().node().index();
+    pipeline all;
+    all.apart();
+    const auto of_replica = all.add(get("b").read(read_from::prefer_replica));
+    const auto of_primary = all.add(get("b"));
+    const auto replies = start(c, all);
+    pass(50ms);
+    owner.lies.clear();
+    EXPECT_EQ(replies.get()[of_replica].value(), "old");
+    EXPECT_EQ(replies.get()[of_primary].value(), "new");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::handover_test

@@ -72,7 +72,7 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
 bool apart_calls::send_with_lease(request& r, const routing::step& s) {
     if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
     if (s.asking) return false;
-    connection_lease& lease = r.leases()->lease_for(s.node);
+    connection_lease& lease = r.leases()->lease_for(s.node, s.reading);
     if (r.terms().prefers_shared && !lease.on && lease.queued == 0 && !lease.declined) {
         lease.declined = !transfers_.is_passed_by(r, s);
     }

@@ -4,8 +4,8 @@
 
 namespace valkeyxx::clients {
 
-connection_lease& call_leases::lease_for(routing::node_id node) {
-    connection_lease& lease = leases_[node];
+connection_lease& call_leases::lease_for(routing::node_id node, bool reading) {
+    connection_lease& lease = leases_[{node, reading}];
     const connection* const on = lease.on.get();
     if (on == nullptr || on->connecting()) return lease;
     // An incomplete handshake is repeated after the call: writes on this connection may still need their WAIT.
@@ -15,7 +15,7 @@ connection_lease& call_leases::lease_for(routing::node_id node) {
 
 bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
     routing::node_id& last = sent_to_.try_emplace(slot, node).first->second;
-    if (const auto before = last != node ? leases_.find(last) : leases_.end(); before != leases_.end()) {
+    if (const auto before = last != node ? leases_.find({last, false}) : leases_.end(); before != leases_.end()) {
         const connection_lease& lease = before->second;
         if (lease.on ? lease.on->backlog() != 0 : engine_.exclusive().has_queued(*this, last)) return false;
     }
@@ -24,15 +24,17 @@ bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
 }
 
 void call_leases::decline(routing::node_id node) noexcept {
-    const auto found = leases_.find(node);
-    if (found == leases_.end() || (found->second.on && found->second.on->ready())) return;
-    found->second.declined = true;
-    engine_.exclusive().give_back(found->second);
+    for (const bool reading : {false, true}) {
+        const auto found = leases_.find({node, reading});
+        if (found == leases_.end() || (found->second.on && found->second.on->ready())) continue;
+        found->second.declined = true;
+        engine_.exclusive().give_back(found->second);
+    }
 }
 
 void call_leases::give_back() noexcept {
     if (engine_.inherited()) return;
-    for (auto& [node, lease] : leases_) {
+    for (auto& [place, lease] : leases_) {
         const bool stays_open = lease.on && lease.on->ready() && engine_.apart().keeps_open(*lease.on);
         engine_.exclusive().give_back(lease, stays_open);
     }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <unordered_map>
+#include <utility>
 
 #include "client/connection/request.hpp"
 #include "client/engine/exclusive/connection_lease.hpp"
@@ -20,7 +21,8 @@ class call_leases final {
 
     [[nodiscard]] routing::lease_reason reason() const noexcept { return reason_; }
     /// Gives back its connection if that is of no more use. The reference is valid as long as this object.
-    [[nodiscard]] connection_lease& lease_for(routing::node_id node);
+    /// @param reading  with READONLY, on which a replica would also answer reads that are meant for the primary
+    [[nodiscard]] connection_lease& lease_for(routing::node_id node, bool reading);
     /// Whether a command for the slot may be sent to the node for the first time: no earlier one may still be at
     /// another.
     [[nodiscard]] bool may_send(std::uint16_t slot, routing::node_id node);
@@ -31,8 +33,8 @@ class call_leases final {
 
   private:
     engine& engine_;
-    std::map<routing::node_id, connection_lease> leases_;
-    std::unordered_map<std::uint16_t, routing::node_id> sent_to_;  // by slot
+    std::map<std::pair<routing::node_id, bool>, connection_lease> leases_;  // by the arguments of lease_for()
+    std::unordered_map<std::uint16_t, routing::node_id> sent_to_;           // by slot
     routing::lease_reason reason_;
 };
 

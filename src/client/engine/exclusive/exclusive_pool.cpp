@@ -28,9 +28,9 @@ bool keeps_pause(const request& r) noexcept {
 }
 
 // nullptr: it needs a connection only until its reply.
-connection_lease* lease_of(const request& r, routing::node_id node) {
+connection_lease* lease_of(const request& r, routing::node_id node, bool reading) {
     if (r.session() != nullptr) return &r.session()->lease();
-    return r.leases() != nullptr ? &r.leases()->lease_for(node) : nullptr;
+    return r.leases() != nullptr ? &r.leases()->lease_for(node, reading) : nullptr;
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(co
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
     if (r.lease_reason() == routing::lease_reason::probe) return send_probe(r, node, reading);
-    connection_lease* const lease = lease_of(r, node);
+    connection_lease* const lease = lease_of(r, node, reading);
     if (lease != nullptr && lease->on) {
         if (r.session() != nullptr) {
             if (send_in_session(r, node, asking)) return;
@@ -144,7 +144,7 @@ void exclusive_pool::drop_ended(node_pool& h, connection::purpose what) {
 }
 
 bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
-    if (r.leases() != nullptr && r.leases()->lease_for(node).on) return true;
+    if (r.leases() != nullptr && r.leases()->lease_for(node, reading).on) return true;
     node_pool& h = pool_of(node, reading);
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node, io::clock::now()));
 }
@@ -221,7 +221,7 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
     connection& c = *on;
     pool_of(c).find(c)->reason = r.lease_reason();
     try {
-        if (connection_lease* const lease = lease_of(r, c.node())) {
+        if (connection_lease* const lease = lease_of(r, c.node(), c.reading())) {
             lease->on = on;
             lease->asking = asking;
             c.hold(true);
@@ -374,7 +374,7 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
             remove(next);
             call_leases* const whose = next.session() == nullptr ? next.leases() : nullptr;
             start(next, std::move(on), next.route.asking);
-            if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
+            if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node, reading));
         });
     }
 }
@@ -389,11 +389,12 @@ void exclusive_pool::serve_lease(node_pool& h, const call_leases* whose, connect
         if (here->leases() == whose) own.splice(own.end(), h.queue, here);
     }
     const routing::node_id node = lease.on->node();
+    const bool reading = lease.on->reading();
     while (!own.empty()) {
         request& r = own.front();
         own.pop_front();
         r.move_to(request::place::nowhere);
-        engine_.proceed(r, [&] { send(r, node, false, r.route.asking); });
+        engine_.proceed(r, [&] { send(r, node, reading, r.route.asking); });
     }
 }
 
