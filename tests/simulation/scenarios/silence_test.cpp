@@ -238,5 +238,32 @@ SCENARIO(refused_client_list, is_asked_again_before_a_silent_connection_is_close
     EXPECT_EQ(ending_of(popped.get()), "ok");
 }
 
+struct a_dead_connection {};
+
+SCENARIO_FOR(a_dead_connection, takes_the_idle_shared_one_with_it, client_kind kind, synchronous, asynchronous) {
+    deployment servers{one_server};
+    either_client c{kind, servers.settings()};
+    call(c, get("k")).value();
+    call(c, get("k").apart()).value();
+    pass(1s);
+    servers.primary().connections.drop_packets();
+    EXPECT_EQ(ending_of(call(c, get("k").apart())), "ok");
+    EXPECT_EQ(ending_of(call(c, incr("k"))), "ok");
+}
+
+SCENARIO_FOR(a_dead_connection, leaves_a_shared_one_that_answers, client_kind kind, synchronous, asynchronous) {
+    deployment servers{one_server};
+    either_client c{kind, servers.settings()};
+    call(c, get("k").apart()).value();
+    servers.primary().connections.drop_packets();
+    const auto lost = start(c, get("k").apart());
+    for (int i = 0; i < 30; ++i) {
+        call(c, incr("k")).value();
+        pass(100ms);
+    }
+    EXPECT_EQ(ending_of(lost.get()), "ok");
+    EXPECT_EQ(servers.primary().connections.accepted(), 4) << "two exclusive, one shared, and one for the question";
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::silence_test

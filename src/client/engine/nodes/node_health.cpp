@@ -2,7 +2,9 @@
 
 #include <new>
 
+#include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "routing/reads/reader_ranking.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -201,6 +203,13 @@ void node_health::may_be_replaced(const connection& c) {
 // What has forgotten one connection has probably forgotten the idle ones, too.
 void node_health::found_dead(const connection& c) {
     engine_.exclusive().close_idle(c.node());
+    const error why = base::brief_error(errc::client_closed, "another connection to the node was dead");
+    // The next connections may reach another server, and this one could not answer questions about them.
+    if (engine_.layout() == detail::layout::one_server)
+        leave_server(engine_, c.node(), why, [](const connection& any) { return any.is_for_probes() && any.unused(); });
+    connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
+    if (shared != nullptr && shared != &c && shared->ready() && shared->unused() && c.is_silent_like(*shared))
+        shared->fail(why);
 }
 
 bool node_health::needed(const connection& c) const noexcept {
