@@ -472,6 +472,7 @@ void connection::leave_server(const error& why) {
     if (is_listener_only() || (mux_.empty() && !held_)) {
         fail(why);
     } else {
+        has_left_server_ = true;
         renew();
     }
 }
@@ -618,7 +619,7 @@ void connection::shut_down() noexcept {
     connector_.reset();
     if (state_ != state::idle) record_.tell_end();
     state_ = state::idle;
-    spent_ = false;
+    spent_ = has_left_server_ = false;
     socket_.close();
     handshake_.reset();
     in_.reset();

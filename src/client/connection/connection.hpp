@@ -268,6 +268,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// The same as renew() if its address is known to lead to another server now, or if no messages reach this one.
     /// Called when no reply is on the stack. Requires ready().
     void leave_server(const error& why);
+    /// Whether it stays open after leave_server(), for its last replies or for its session.
+    [[nodiscard]] bool is_at_former_server() const noexcept { return has_left_server_; }
     /// The session may go on, but must close the connection with end_for_renewal() when it leaves it.
     [[nodiscard]] bool spent() const noexcept { return spent_ || handshake_.may_get_more(); }
     /// It is spent() because of renew(), and not only because another handshake may get more.
@@ -590,6 +592,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool marked_ = false;  // in the flush_queue
     bool held_ = false;
     bool spent_ = false;
+    bool has_left_server_ = false;
     bool has_writes_ = false;
     command_id last_plain_write_ = command_id::raw;
     purpose purpose_ = purpose::calls;

@@ -102,7 +102,9 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
     const bool has_hello = shared.ready() && shared.protocol() == 3;
     const auto answered = [this, node, how](const result<reply_view>& answer) {
         if (routing::is_declined(routing::outcome_of(answer))) pace_.emplace(io::clock::now() + pause_after_refusal);
-        if (!answer || !topology::says_replica(*answer)) return;
+        if (!answer) return;
+        if (!topology::says_replica(*answer)) return replica_since_.reset();
+        if (!replica_since_) replica_since_ = io::clock::now();
         if (how == topology::reliance::publishing) {
             demoted_ = node;
         } else {
@@ -147,6 +149,8 @@ void single_server_updater::ask(std::optional<internal_query>& question, routing
 
 // If the URL leads to a replica, a publisher goes on to its primary. A subscriber gets more messages at the replica.
 void single_server_updater::found(const internal_query& by, const result<reply_view>& answer) {
+    // Between the calls of a synchronous client, a question makes no progress.
+    asks_again_ = !answer && answer.error() == errc::timed_out && engine_.has_waiters() && &by == &*search_;
     if (!routing::has_reply(routing::outcome_of(answer))) return;
     connection* const on = by.wire.on;  // nullptr: the question was withheld
     const auto role = answer ? topology::read_role(*answer) : std::nullopt;
@@ -169,6 +173,8 @@ void single_server_updater::on_due(io::time_point now) {
     if (std::exchange(is_over_, false)) {
         const routing::node_id better = std::exchange(better_, routing::no_node);
         if (better != routing::no_node && !stays_at(doubted_)) move_to(better);
+        if (asks_again_ && why_ == reason::disconnected && !engine_.nodes().connected(doubted_, false))
+            ask_url(doubted_, why_);
         if (std::exchange(wants_redirect_, false) && (!redirect_ || redirect_->idle())) {
             // The user may not run ROLE. The router learns from the REDIRECT.
             redirect_.emplace(engine_, routing::no_node, routing::query_for_redirect(), internal_query::handler{});
@@ -188,8 +194,14 @@ void single_server_updater::move_to(routing::node_id primary) {
     engine_.preparer().review_reader();
     demoted_ = routing::no_node;
     forget_if_unusable(doubted_);
-    // Older connections to an address may lead to the former primary.
-    leave_server(engine_, primary, why, [this](const connection& c) { return c.ready_at() < searched_at_; });
+    // Older connections to an address may lead to the former primary. A publisher may have known for long that this
+    // is a replica, and a subscriber may have reached the new primary since.
+    leave_server(engine_, primary, why, [this](const connection& c) {
+        const bool has_moved = why_ == reason::publishing && c.is_listener_only() && replica_since_ &&
+                               c.ready_at() > *replica_since_ && c.protocol() == 3 && !c.greeting().at_replica();
+        return c.ready_at() < searched_at_ && !has_moved;
+    });
+    replica_since_.reset();
     if (primary != doubted_) leave_server(engine_, doubted_, why, [](const connection& c) { return !c.reading(); });
     engine_.topology().changed();
 }

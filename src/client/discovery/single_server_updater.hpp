@@ -63,6 +63,7 @@ class single_server_updater final : public topology_updater, private role_probe:
     std::optional<topology::check_pace> pace_;
     std::optional<internal_query> check_;
     routing::node_id demoted_ = routing::no_node;
+    std::optional<io::time_point> replica_since_;  // the first check that has said so
 
     // Where the URL leads now; and whether the server is a primary that a replica there names.
     std::optional<internal_query> search_;
@@ -74,6 +75,7 @@ class single_server_updater final : public topology_updater, private role_probe:
     routing::node_id better_ = routing::no_node;  // the result, until on_due()
     reason why_ = reason::disconnected;
     bool is_over_ = false;
+    bool asks_again_ = false;
     bool wants_redirect_ = false;
 };
 

@@ -109,5 +109,72 @@ SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_that_it_
     EXPECT_EQ(former.count_of("GET"), 0);
 }
 
+// The write is paused at the former primary, whose REDIRECT names an address that the client cannot reach.
+SCENARIO(single_server, is_not_left_for_a_late_redirect_of_the_former_one) {
+    hide_addresses();
+    async_client c{settings("blocking_check_interval=0")};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    former.run({"RPUSH", "jobs", "one"});
+    pass(1s);
+    former.pause_writes(12s);
+    const auto write = start(c, raw("BLPOP", "jobs", 0));
+    pass(2s);
+    fail_over();
+    lead_url_to(successor);
+    pass_until("the move", [this] { return successor.count_of("SUBSCRIBE") != 0; });
+    EXPECT_FALSE(write.has_ended());
+    EXPECT_EQ(ending_of(write.get()), "ok");
+    pass(5s);
+    EXPECT_EQ(successor.count_of("SUBSCRIBE"), 1);
+}
+
+// The second PUBLISH finds that the server is a replica, and the third one leaves it.
+SCENARIO(single_server, keeps_a_subscription_that_has_reached_it_before_the_publisher) {
+    async_client c{settings()};
+    call(c, publish("news", "first")).value();
+    fail_over();
+    lead_url_to(successor);
+    pass(6s);
+    call(c, publish("news", "second")).value();
+    pass(500ms);
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    pass(500ms);
+    call(c, publish("news", "third")).value();
+    pass(1s);
+    EXPECT_EQ(successor.count_of("PUBLISH"), 1);
+    EXPECT_EQ(successor.count_of("SUBSCRIBE"), 1);
+}
+
+// The second call notices that the address in the REDIRECT is of no use, and ends before the URL has answered.
+SCENARIO(single_server, is_asked_again_if_a_question_has_expired_between_two_calls) {
+    hide_addresses();
+    successor.set_round_trip(50ms);
+    client c{settings("connect_timeout=2s")};
+    c.execute(set("k", "1"));
+    fail_over();
+    lead_url_to(successor);
+    EXPECT_FALSE(c.try_execute(set("k", "2").within(100ms)).has_value());
+    pass(3s);
+    EXPECT_FALSE(c.try_execute(set("k", "3").within(1ms)).has_value());
+    pass(1100ms);
+    EXPECT_EQ(ending_of(c.try_execute(set("k", "4").within(700ms))), "ok");
+}
+
+// The client asks the former primary about the dead connection. That server knows nothing of the next one.
+SCENARIO(single_server, is_asked_itself_about_a_paused_write_after_a_dead_connection) {
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    former.connections.drop_packets();
+    const auto read = start(c, get("k"));
+    pass_until("the question", [this] { return former.count_of("CLIENT LIST") != 0; });
+    fail_over();
+    lead_url_to(successor);
+    read.get().value();
+    successor.pause_writes(4s);
+    EXPECT_EQ(ending_of(call(c, incr("k"))), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test
