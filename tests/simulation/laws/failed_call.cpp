@@ -27,6 +27,43 @@ bool follows_confirmed_write(const stage& s, const call_record& r) {
     });
 }
 
+node_set node_of_error(const stage& s, const error& why) {
+    node_set named = 0;
+    for (int i = 0; std::cmp_less(i, s.servers.nodes.size()); ++i) {
+        const node& n = s.servers.nodes.at(i);
+        if (why.node() == n.at.text() || why.node().starts_with(n.name() + ":")) named |= set_of(i);
+    }
+    return named;
+}
+
+// A MOVED to a replica means a failover, so the client sends all calls for that shard there.
+node_set named_by_primary(const failed_call& f) {
+    node_set named = 0;
+    for (const call_record& r : f.run.calls.all()) {
+        if (r.by != f.call.by) continue;
+        for (const sighting& at : r.seen) {
+            const bool is_recent = at.reply_arrived() >= f.informed && at.when < f.ended;
+            if (at.sent_to == 0 || !is_recent || at.by->index() != f.call.primary) continue;
+            named |= f.run.share_a_slot(r, f.call) ? at.sent_to : at.sent_to & f.call.shard;
+        }
+    }
+    return named;
+}
+
+// In a failover, the calls of an asynchronous client wait until the former primary has answered the earlier ones.
+node_set with_earlier_calls(const failed_call& f) {
+    if (f.run.plan.synchronous || !f.call.seen.empty() || !f.says("behind earlier commands")) return 0;
+    node_set awaited = 0;
+    for (call_number n = 1; n < f.call.number; ++n) {
+        const call_record& r = f.run.calls.of(n);
+        const bool was_given_up = r.failed_with(errc::timed_out) && r.failure->may_have_run() && r.seen.empty() &&
+                                  *r.done + f.run.settings().command_timeout >= f.began;
+        if (r.by == f.call.by && f.run.share_a_slot(r, f.call) && (was_given_up || !r.ended_before(f.call)))
+            awaited |= set_of(r.primary);
+    }
+    return awaited;
+}
+
 }  // namespace
 
 failed_call::failed_call(const stage& of, const call_record& r)
@@ -52,7 +89,10 @@ failed_call::failed_call(const stage& of, const call_record& r)
     const call_record* const at_owner =
         last_success_before(run, r, run.settings().lanes == 1 ? way::session : way::transaction);
     if (at_owner != nullptr) informed = at_owner->started;
-    former_nodes = run.history.owners_of(r.key, informed, r.started) & ~nodes;
+    former_nodes = (run.history.owners_of(r.key, informed, r.started) | with_earlier_calls(*this)) & ~nodes;
+    const node_set other = node_of_error(run, failure) & ~run.history.owners_of(r.key, informed, r.started);
+    if (other != 0) wrongly_named = other & named_by_primary(*this);
+    nodes |= wrongly_named;
 }
 
 bool failed_call::has_retries() const {
@@ -95,19 +135,14 @@ bool failed_call::has_met_broken_connection() const {
 
 bool failed_call::has_met_replaced_node(conditions in) const {
     const node_set still_owners = call.is_keyless() ? 0 : run.history.owners_of(call.key, ended, ended);
-    const node_set replaced =
-        ((run.history.replaced(informed, ended) & ~still_owners) | run.history.moved(informed, ended)) &
-        (nodes | former_nodes);
+    const node_set replaced = (((run.history.replaced(informed, ended) | wrongly_named) & ~still_owners) |
+                               run.history.moved(informed, ended)) &
+                              (nodes | former_nodes);
     return replaced != 0 && (run.history.during(replaced, began, ended) & in) != 0;
 }
 
 node_set failed_call::named_former_node() const {
-    for (int i = 0; std::cmp_less(i, run.servers.nodes.size()); ++i) {
-        const node& n = run.servers.nodes.at(i);
-        const bool is_named = failure.node() == n.at.text() || failure.node().starts_with(n.name() + ":");
-        if (is_named && (former_nodes & set_of(i)) != 0) return set_of(i);
-    }
-    return 0;
+    return node_of_error(run, failure) & former_nodes;
 }
 
 bool failed_call::has_timed_out_in_pause_of_former_node() const {

@@ -24,8 +24,11 @@ struct failed_call {
     int confirmations = 0;
     /// Those that it may need, those that have refused it, and those to which they have redirected it.
     node_set nodes = 0;
-    /// Those that had its key before it started. The client may not know that they have lost it.
+    /// Those that had its key before it started. The client may not know that they have lost it, or still waits
+    /// for their replies.
     node_set former_nodes = 0;
+    /// Its error is about this node, which does not have its key. Its primary has named the node in a MOVED.
+    node_set wrongly_named = 0;
 
     [[nodiscard]] time_point known_since() const noexcept {
         return last_success != nullptr ? last_success->started : scheduler::start;

@@ -49,7 +49,7 @@ bool is_reading_transaction(const failed_call& f) {
 
 // Once writes for two slots have timed out, a pipeline takes them for writes to every slot.
 bool has_timeouts_in_other_slots(const failed_call& f) {
-    if (f.call.how != way::pipeline || f.failure == errc::timed_out) return false;
+    if (f.call.how != way::pipeline || f.call.failed_with(errc::timed_out)) return false;
     std::set<std::uint16_t> slots;
     call_number last = 0;
     for (const call_record& r : f.run.calls.all()) {
@@ -62,7 +62,7 @@ bool has_timeouts_in_other_slots(const failed_call& f) {
 }
 
 bool has_left_after_read_only(const failed_call& f, const plain_outcome& plain) {
-    return f.run.plan.is_single_server() && (plain.met & no_new_connections) != 0 &&
+    return !f.run.plan.is_cluster() && (plain.met & no_new_connections) != 0 &&
            f.is_after([](const sighting& at) { return at.refusal.starts_with("READONLY"); }, f.known_since());
 }
 
@@ -135,7 +135,7 @@ bool has_old_shared_connection(const failed_call& f) {
     const timeline& history = f.run.history;
     // These had lost the key before a call for it succeeded.
     const node_set former = history.owners_of(f.call.key, scheduler::start, f.began) & ~(f.nodes | f.former_nodes);
-    return former != 0 && (f.failure == errc::timed_out || f.says("no data arrives on this connection")) &&
+    return former != 0 && (f.call.failed_with(errc::timed_out) || f.says("no data arrives on this connection")) &&
            ((history.during(former, f.began, f.ended) & (stalled | unreachable | writes_paused)) != 0 ||
             !history.broken_connections(former, f.began, f.ended).empty());
 }
@@ -150,7 +150,7 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
         return r.by == f.call.by && std::ranges::any_of(r.seen, names_the_address);
     };
     // One attempt to connect there, and one to the URL.
-    const bool has_too_little_time = f.failure == errc::timed_out && !f.failure.may_have_run() &&
+    const bool has_too_little_time = f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() &&
                                      f.ended - f.began <= 2 * f.run.settings().connect_timeout;
     return (has_too_little_time || (!f.has_retries() && f.failure == errc::cannot_connect)) &&
            std::ranges::any_of(f.run.calls.all(), was_sent_there);
@@ -158,7 +158,8 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
 
 // The new sentinels have an epoch before the one that the client knows.
 bool has_doubted_new_sentinels(const failed_call& f) {
-    return f.run.has_fault(fault::sentinels_anew) && f.failure == errc::timed_out && f.says("and there are newer ones");
+    return f.run.has_fault(fault::sentinels_anew) && f.call.failed_with(errc::timed_out) &&
+           f.says("and there are newer ones");
 }
 
 // Writes with and without records for the key were in progress before the call `last`, and each of the latter has
@@ -193,10 +194,10 @@ bool was_sent_after_earlier_write(const failed_call& f) {
 // Without a cluster, a command of a module may reach any key. It waits for the writes of all keys, and so do the calls
 // behind it.
 bool was_behind_mixed_writes(const failed_call& f) {
-    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses")) ||
-                            was_sent_after_earlier_write(f);
-    if (f.failure != errc::timed_out || !has_waited) return false;
+    const bool has_waited = f.says("behind earlier commands") || was_sent_after_earlier_write(f);
+    if (!f.call.failed_with(errc::timed_out) || !has_waited) return false;
     if (has_mixed_writes(f, f.call.key, f.call.number)) return true;
+    if (f.call.what == verb::read_many && has_mixed_writes(f, f.run.key_beside(f.call.key), f.call.number)) return true;
     for (call_number n = f.call.number; n != 0 && !f.run.plan.is_cluster(); --n) {
         const call_record& r = f.run.calls.of(n);
         if (r.by != f.call.by || r.module_command == nullptr || r.ended_before(f.call)) continue;
@@ -216,7 +217,8 @@ bool has_outdated_replication_id(const failed_call& f) {
 
 // It was not sent, since an earlier call for its slot has no redirect yet from a former node that pauses writes.
 bool follows_call_in_pause_of_former_node(const failed_call& f) {
-    if (!f.run.plan.is_cluster() || f.failure != errc::timed_out || f.failure.may_have_run() || !f.call.seen.empty())
+    if (!f.run.plan.is_cluster() || !f.call.failed_with(errc::timed_out) || f.failure.may_have_run() ||
+        !f.call.seen.empty())
         return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&f](const call_record& r) {

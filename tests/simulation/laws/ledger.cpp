@@ -96,6 +96,12 @@ const sighting* call_record::last_run() const noexcept {
     return found == seen.rend() ? nullptr : &*found;
 }
 
+std::optional<time_point> call_record::late_reply() const {
+    if (seen.empty()) return std::nullopt;
+    const auto arrived = seen.back().reply_arrived();
+    return seen.back().redirects() && arrived < done ? std::nullopt : arrived;
+}
+
 std::vector<call_number> numbers_in(std::string_view text) {
     std::vector<call_number> all;
     for (auto at = text.find('@'); at != std::string_view::npos; at = text.find('@', at + 1)) {

@@ -136,6 +136,9 @@ struct call_record {
     [[nodiscard]] std::size_t runs() const noexcept;
     /// The last one in which it ran; null: there is none.
     [[nodiscard]] const sighting* last_run() const noexcept;
+    /// Of a call that was given up: when the reply to its last attempt has arrived. A redirect that the client has
+    /// followed belongs to an earlier attempt.
+    [[nodiscard]] std::optional<time_point> late_reply() const;
 };
 
 /// The numbers in a text such as "@17;@20;".

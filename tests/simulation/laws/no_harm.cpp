@@ -40,7 +40,7 @@ bool is_behind_full_queue(const failed_call& f, const sighting& run) {
 }
 
 bool reply_was_there(const failed_call& f) {
-    const bool gave_up = f.failure == errc::timed_out || f.failure == errc::connection_lost;
+    const bool gave_up = f.call.failed_with(errc::timed_out) || f.call.failed_with(errc::connection_lost);
     const bool is_one_request = f.call.how == way::alone && !f.call.is_keyless() && f.call.what != verb::cached_read;
     const sighting* const run = f.call.last_run();
     if (!gave_up || !is_one_request || f.confirmations != 0 || run == nullptr || !run->in_service) return false;
@@ -52,12 +52,23 @@ bool reply_was_there(const failed_call& f) {
            !has_run_too_early(f, *run) && !is_behind_full_queue(f, *run);
 }
 
+// A WAIT that was given up still blocks its connection when the server gets to it.
+time_point blocks_until(const failed_call& f, const call_record& wait) {
+    if (!wait.failure || !wait.failure->may_have_run()) return wait.done.value_or(time_point::max());
+    time_point begins = *wait.done;
+    for (const period& p : f.run.history.periods_of(f.nodes)) {
+        if ((p.what & (stalled | unreachable | writes_paused)) != 0 && p.from <= begins)
+            begins = std::max(begins, std::min(p.to, f.ended));
+    }
+    return begins + wait.blocks_for;
+}
+
 // The user's WAIT holds up the commands behind it, on any connection.
 bool is_behind_wait(const failed_call& f) {
     if (!f.run.plan.does(activity::write_and_wait)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.end(), [&](const call_record& r) {
-        return r.what == verb::wait && &r != &f.call && r.started <= f.ended && r.done >= f.call.started;
+        return r.what == verb::wait && &r != &f.call && r.started <= f.ended && blocks_until(f, r) >= f.call.started;
     });
 }
 
@@ -131,7 +142,7 @@ bool replicas_were_behind(const failed_call& f, const plain_outcome& plain) {
 time_point counts_until(const failed_call& f, const call_record& r) {
     if (!r.done) return time_point::max();
     if (r.failure && r.failure->may_have_run()) {
-        const auto answered = r.seen.empty() ? std::nullopt : r.seen.back().reply_arrived();
+        const auto answered = r.late_reply();
         time_point end = std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout));
         if (!answered) {
             // Its connection may have broken later, while the server held it.
@@ -177,7 +188,9 @@ bool has_met_limit(const failed_call& f) {
     // Each lane has its share of a limit, and a shard of a cluster has half of that.
     const std::size_t room = c.max_in_flight / c.lanes / (f.run.plan.is_cluster() ? 2 : 1);
     const bool has_wait = f.call.what == verb::wait || is_behind_wait(f);  // it has a part for each connection
-    const bool waits_for_room = c.when_full == full_policy::wait || f.call.how == way::pipeline;
+    const auto is_in_pipeline = [](const call_record& r) { return r.how == way::pipeline; };
+    const bool waits_for_room = c.when_full == full_policy::wait || is_in_pipeline(f.call) ||
+                                (f.says("no room") && commands_beside(f, is_in_pipeline) > room);
     if (c.max_in_flight != config{}.max_in_flight && (!is_late || waits_for_room) &&
         (commands_beside(f, [](const call_record&) { return true; }) > room || has_wait))
         return true;
@@ -221,7 +234,7 @@ bool plain_fails_too(const failed_call& f, const plain_outcome& plain) {
     const conditions refusals = is_single_read ? conditions{refusing_reads} : refusing;
     if ((plain.met & refusals) != 0 || plain.done > f.call.deadline) return true;
     // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
-    if (f.call.blocks() && (plain.met & writes_paused) != 0 && f.failure == errc::timed_out) return true;
+    if (f.call.blocks() && (plain.met & writes_paused) != 0 && f.call.failed_with(errc::timed_out)) return true;
     if (f.confirmations != 0 && (replicas_were_behind(f, plain) || f.call.followers < f.confirmations)) return true;
     if (f.last_success == nullptr && (plain.met & sentinels_unwell) != 0) return true;
     return (plain.met & no_new_connections) != 0 && !has_open_connection(f);
@@ -237,15 +250,18 @@ bool fails_fast(const failed_call& f, const plain_outcome& plain) {
             (f.run.plan.has_sentinels() && f.run.has_fault(fault::forget)));
 }
 
-// A node has not run it, and a later write of its pipeline has run or may have. A retry would reverse them.
+// A node has not run it, and a later write of its pipeline has run or may have. A retry would reverse them. A later
+// read that the server has answered with an error does not run again either.
 bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
-    const auto is_later_write = [&f](const call_record* r) {
-        return r->number > f.call.number && r->writes() && (r->succeeded() || r->failure->executed() != executed::no);
+    const auto is_later_and_final = [&f](const call_record* r) {
+        if (r->number <= f.call.number) return false;
+        if (!r->writes()) return r->failed_with(errc::access_denied);
+        return r->succeeded() || r->failure->executed() != executed::no;
     };
     const bool was_turned_away =
         f.was_redirected() || (!f.failure.may_have_run() && (plain.met & (changing | down | broken)) != 0);
     return f.call.how == way::pipeline && f.failure != errc::timed_out && was_turned_away &&
-           std::ranges::any_of(f.siblings, is_later_write);
+           std::ranges::any_of(f.siblings, is_later_and_final);
 }
 
 // A former primary that runs redirects the call, unless sentinels close its connections or it has lost its address.
@@ -263,8 +279,11 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
 // A client that hears no announcements asks each second. If such a round has not ended, the next call waits for it.
 bool has_waited_for_sentinels(const failed_call& f) {
     const config& c = f.run.settings();
-    return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) && f.failure == errc::timed_out &&
-           !f.failure.may_have_run() && f.says("for a connection") && f.ended - f.began <= c.command_timeout / 2 &&
+    // The client's question about an unknown command waits for the connection in its place.
+    const bool has_waited = f.says("for a connection") || (f.says("for a retry") && !f.says("the last error"));
+    return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) &&
+           f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() && has_waited &&
+           f.ended - f.began <= c.command_timeout / 2 &&
            (f.run.history.during(0, f.began, f.began) & sentinels_unwell) != 0;
 }
 
@@ -282,7 +301,7 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     const bool has_waited = f.ended >= f.call.deadline || f.call.failed_with(errc::timed_out);
     if (has_waited_for_sentinels(f)) return excuse::no_node_in_time;
     if (has_waited && plain.done_with_retries > f.call.deadline) return excuse::no_node_in_time;
-    const bool is_given_up = f.failure == errc::connection_lost && (plain.met & (delays | writes_paused)) != 0;
+    const bool is_given_up = f.call.failed_with(errc::connection_lost) && (plain.met & (delays | writes_paused)) != 0;
     // It has waited on a dead connection, or its first attempt may still arrive.
     const bool needs_connection_id = has_waited || !std::ranges::all_of(f.siblings, &call_record::reads);
     if (f.run.settings().protocol == 2 && (is_given_up || (needs_connection_id && f.has_met_broken_connection())))

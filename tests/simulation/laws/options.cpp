@@ -22,7 +22,7 @@ class option_check {
                                      r.options.confirmed_by == 0 && s.most_confirmations_for(r) == 0 && !r.blocks() &&
                                      r.what != verb::cached_read && r.what != verb::wait;
             for (const sighting& at : r.seen) {
-                if (is_ordinary) ++ordinary_[at.on.get()];
+                if (is_ordinary) ordinary_[at.on.get()].insert(r.number);
                 if (r.blocks() || r.how == way::session) exclusive_.insert(at.on.get());
                 has_drifted_ = has_drifted_ || at.foreign;
             }
@@ -200,7 +200,7 @@ class option_check {
         const auto on_shared = [this](const sighting& at) {  // An ordinary command that may have ended a connection is
                                                              // sent again on an exclusive one.
             const auto found = ordinary_.find(at.on.get());
-            return at.ran && found != ordinary_.end() && found->second > 2 && !exclusive_.contains(at.on.get());
+            return at.ran && found != ordinary_.end() && found->second.size() > 2 && !exclusive_.contains(at.on.get());
         };
         if (r.what == verb::cached_read) return;  // its GET may be another call's
         if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
@@ -211,7 +211,7 @@ class option_check {
             // A command of a pipeline is done when all of them are.
             const bool was_given_up = earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() &&
                                       std::min(*earlier.done, earlier.deadline) <= *r.done;
-            const auto answered = earlier.seen.empty() ? std::nullopt : earlier.seen.back().reply_arrived();
+            const auto answered = earlier.late_reply();
             return was_given_up && (!earlier.reads() || earlier.how == way::transaction) &&
                    stage_.history.readable_from(answered.value_or(*earlier.done + 15s)) + stage_.plan.think >=
                        r.started;
@@ -279,8 +279,9 @@ class option_check {
     [[nodiscard]] bool is_read_at_successor(const call_record& write, const call_record& read) const {
         const sighting* const written = write.last_run();
         const sighting* const run = read.last_run();
-        if (written == nullptr || run == nullptr || !run->in_service || run->ambiguous || run->by == written->by)
-            return false;
+        if (written == nullptr || run == nullptr || !run->in_service || run->by == written->by) return false;
+        const auto has_run_elsewhere = [run](const sighting& at) { return at.ran && at.by != run->by; };
+        if (run->ambiguous && std::ranges::any_of(read.seen, has_run_elsewhere)) return false;
         return std::ranges::any_of(stage_.servers.nodes.takeovers(), [&](const cluster::takeover& t) {
             return t.by == run->by->index() && written->when <= t.when && t.when <= run->when;
         });
@@ -304,9 +305,9 @@ class option_check {
     }
 
     stage& stage_;
-    std::vector<std::vector<const call_record*>> appends_;  // by key
-    std::map<const link*, std::size_t> ordinary_;           // how many ordinary commands each connection has had
-    std::set<const link*> exclusive_;                       // those that have had a blocking command or a session
+    std::vector<std::vector<const call_record*>> appends_;   // by key
+    std::map<const link*, std::set<call_number>> ordinary_;  // the ordinary commands that each connection has had
+    std::set<const link*> exclusive_;                        // those that have had a blocking command or a session
     bool has_drifted_ = false;
 };
 

@@ -87,6 +87,16 @@ bool is_sent_to_unusable_address(const failed_call& f) {
                                [&](const call_record& r) { return std::ranges::any_of(r.seen, leads_there); });
 }
 
+// While its server is silent or lets the call wait, a dead connection looks like any other.
+time_point noticeable_from(const failed_call& f, const std::vector<period>& of_nodes, time_point dead_since) {
+    time_point from = std::max(dead_since, f.call.started);
+    for (const period& p : of_nodes) {
+        if ((p.what & (delays | writes_paused)) != 0 && p.from <= from + time_to_notice(f))
+            from = std::max(from, std::min(p.to, f.ended));
+    }
+    return from;
+}
+
 // A former node or a dead connection holds up the call only until the client can know better.
 std::vector<period> troubles_of(const failed_call& f) {
     const timeline& history = f.run.history;
@@ -94,6 +104,9 @@ std::vector<period> troubles_of(const failed_call& f) {
     const node_set nodes = f.last_success != nullptr ? f.nodes : f.nodes | f.run.first_contacts(f.call);
     std::vector<period> all = history.periods_of(nodes);
     for (period& p : all) p.what &= ~conditions{broken};
+    std::vector<period> dead = history.broken_connections(nodes, f.began - longest_memory, f.ended);
+    for (period& p : dead) p.to = std::min(p.to, noticeable_from(f, all, p.from) + time_to_notice(f));
+    all.insert(all.end(), dead.begin(), dead.end());
     const auto add_until_noticed = [&](const std::vector<period>& more) {
         for (period p : more) {
             // A single server tells of its successor only in the reply that its pause holds up.
@@ -110,7 +123,9 @@ std::vector<period> troubles_of(const failed_call& f) {
     // Nobody answers at a former address.
     if (is_sent_to_unusable_address(f) || (history.moved(f.informed, f.ended) & (nodes | f.former_nodes)) != 0)
         add_until_noticed({{.from = f.call.started, .to = time_point::max(), .what = down}});
-    add_until_noticed(history.broken_connections(nodes, f.began - longest_memory, f.ended));
+    const auto redirect = std::ranges::find_if(f.call.seen, &sighting::redirects);
+    if (redirect != f.call.seen.end() && is_sent_to_unusable_address(f))
+        add_until_noticed({{.from = redirect->when, .to = time_point::max(), .what = down}});
     std::ranges::stable_sort(all, {}, &period::from);
     return all;
 }
