@@ -29,7 +29,7 @@ bool counts_as_write(const call_record& r) {
 // connection.
 bool was_overtaken_without_script(const failed_call& f) {
     const bool is_refused = f.failure.server_code() == "NOSCRIPT" || f.failure.server_code() == "ONCEORDER";
-    if (!is_refused || f.call.seen.empty() || f.call.runs() != 0) return false;
+    if (!is_refused || f.call.seen.empty() || f.call.seen.back().ran) return false;
     const sighting& refusal = f.call.seen.back();
     const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {

@@ -195,26 +195,41 @@ SCENARIO(a_pipeline_apart, gives_back_the_connection_of_its_retry) {
     EXPECT_EQ(ending_of(call(c, incr("k").apart())), "ok");
 }
 
-struct a_repeated_write {};
-
 // The first write brings the script to the new connection. The server loses it before the second one.
-SCENARIO_FOR(a_repeated_write, whose_script_is_lost_runs_before_a_later_read, bool has_run, false, true) {
+struct a_repeated_write {
+    a_repeated_write() {
+        call(c, append("k", "0")).value();
+        call(c, get("k")).value();
+        servers.world().on_answer = [this](const simulation::call& answered, std::string_view /*reply*/) {
+            if (answered.word(0) == "EVAL" && !std::exchange(is_lost, true)) only.node().scripts.clear();
+        };
+    }
+
     deployment servers{one_server};
-    async_client c{servers.settings("repeat=exactly_once")};
-    call(c, append("k", "0")).value();
-    call(c, get("k")).value();
     server& only = servers.primary();
-    has_run ? only.connections.lose_next_reply() : only.connections.drop_packets();
-    const int before = only.connections.accepted();
-    servers.world().on_answer = [&, is_lost = false](const simulation::call& answered, std::string_view) mutable {
-        if (only.connections.accepted() == before || answered.word(0) != "EVAL") return;
-        if (!std::exchange(is_lost, true)) only.node().scripts.clear();
-    };
+    async_client c{servers.settings("repeat=exactly_once")};
+    bool is_lost = false;
+};
+
+SCENARIO_FOR(a_repeated_write, whose_script_is_lost_runs_before_a_later_read, bool has_arrived, false, true) {
+    has_arrived ? only.connections.lose_next_reply() : only.connections.drop_packets();
     const auto first = start(c, append("k", "a"));
     const auto second = start(c, append("k", "b"));
     EXPECT_EQ(call(c, get("k")).value(), "0ab");
     EXPECT_EQ(first.get().value(), 2);
     EXPECT_EQ(second.get().value(), 3);
+}
+
+SCENARIO(a_repeated_write, whose_script_is_lost_does_not_run_after_a_later_write_without_a_record) {
+    only.connections.drop_packets();
+    const auto first = start(c, append("k", "a"));
+    const auto second = start(c, append("k", "b"));
+    pass(10ms);
+    c.disconnect();
+    call(c, append("k", "c").repeatable()).value();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(second.get()), "server_error, may have run");
+    EXPECT_EQ(only.value_of("k"), "0ac");
 }
 
 }  // namespace

@@ -67,17 +67,15 @@ class abandoned_writes {
         return std::ranges::any_of(all_, [&](const auto& d) { return d.is_open_on(c) && d.writes.precede(keys); });
     }
 
-    /// Whether such a write for the key may run before the next attempt of a request that the server has just refused.
-    /// A wrapped write cannot pass a wrapped request: see once_order. Two keys may be taken for the same.
-    [[nodiscard]] bool may_pass(const request& refused, routing::key_id key) const noexcept {
-        const connection& c = *refused.wire.on;
+    /// The same for one key. Two keys may be taken for the same.
+    [[nodiscard]] bool have_key_on(const connection& c, routing::key_id key, bool also_wrapped) const noexcept {
         return std::ranges::any_of(all_, [&](const doubtful_connection& d) {
             const routing::order_key slot = routing::slot_of(key);
             if (!d.is_open_on(c) || !d.writes.precede(slot)) return false;
             if (d.unnamed.meets(slot)) return true;
             const auto found = d.named.find(doubtful_connection::mark_of(key));
             if (found == d.named.end()) return false;
-            return c.oldest() < (refused.is_wrapped() ? found->second.of_unwrapped : found->second.of_all);
+            return c.oldest() < (also_wrapped ? found->second.of_all : found->second.of_unwrapped);
         });
     }
 

@@ -18,16 +18,26 @@ bool is_ordered_by_server(const engine& e, const request& r) noexcept {
     return r.is_wrapped() && (e.runs_once() || r.has_waiting_siblings());
 }
 
+// Then the server may run it, although it has refused the last attempt of the call before it.
+bool follows_earlier_attempt(const request& wrapped) noexcept try {
+    return std::ranges::any_of(wrapped.wrapped()->earlier(),
+                               [](const request* r) { return r->order.lacks_script && r->may_have_run_before(); });
+} catch (const std::bad_alloc&) {
+    return true;
+}
+
 bool was_refused(const request& r, reply_view reply) {
     if (!reply.is_error()) return r.is_wrapped() && r.wrapped()->refusal_in(reply);
     return (r.is_wrapped() && r.wrapped()->is_refusal(reply.text())) ||
            routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 
-bool has_given_up_write_for(engine& e, const request& r) {
+// A wrapped write cannot pass a wrapped request: see once_order.
+bool has_given_up_write_for(engine& e, const request& r, bool also_wrapped) {
     const abandoned_writes& given_up = e.recovery().abandoned();
     if (const auto keys = named_keys_of(r); !keys.empty())
-        return std::ranges::any_of(keys, [&](routing::key_id key) { return given_up.may_pass(r, key); });
+        return std::ranges::any_of(
+            keys, [&](routing::key_id key) { return given_up.have_key_on(*r.wire.on, key, also_wrapped); });
     return given_up.precede_on(*r.wire.on, r.route.attempt.ordered_by());
 }
 
@@ -45,13 +55,12 @@ bool wait_for_later_calls(engine& e, request& refused) {
     // These writes have named it, or have waited for its reply.
     const bool is_first = refused.is_wrapped() && ((e.runs_once() && refused.is_confirmed()) ||
                                                    (refused.has_caller() && refused.order.caller->timed_out != 0));
-    if (refused.order.lacks_script && !is_first && has_given_up_write_for(e, refused)) {
-        refused.order.lacks_script = false;
-        if (!refused.may_have_run_before()) {  // as in slot_order::fail_lost_scripts_before()
-            e.order().end_overtaken(refused);
-            return false;
-        }
+    if (refused.order.lacks_script && !is_first && has_given_up_write_for(e, refused, !refused.is_wrapped())) {
+        e.order().end_overtaken(refused);
+        return false;
     }
+    // A later wrapped write may follow its first attempt. A read that ran again could see that write.
+    if (refused.may_have_run_before() && has_given_up_write_for(e, refused, true)) refused.order.lacks_script = false;
     if (refused.order.behind_lost_script && e.order().is_held(refused)) return true;
 
     // The other scripts on the connection will probably be refused, too. A read of several slots may run again.
@@ -72,10 +81,9 @@ bool wait_for_later_calls(engine& e, request& refused) {
 }
 
 void may_have_passed_lost_script(engine& e, const request& later) noexcept {
-    if (is_ordered_by_server(e, later)) return;
+    if (!later.order.behind_lost_script || (is_ordered_by_server(e, later) && !follows_earlier_attempt(later))) return;
     const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
-    if (later.order.behind_lost_script && !is_read && later.keeps_order_with_calls())
-        e.order().fail_lost_scripts_before(later);
+    if (!is_read && later.keeps_order_with_calls()) e.order().fail_lost_scripts_before(later);
 }
 
 bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept try {

@@ -479,8 +479,9 @@ void slot_order::read_again_after_script(request& read, std::unique_ptr<value> r
 void slot_order::fail_lost_scripts_before(const request& r) noexcept {
     while (request* const earlier = retries_.lost_script_before(r, requests_by_slot::sharing::key)) {
         retries_.forget_lost_script(*earlier);
-        // If an earlier attempt has run, that was in its order.
-        if (!earlier->order.early_reply && earlier->may_have_run_before()) continue;
+        // The server runs `r` only if an earlier attempt of this request has run.
+        if (r.is_wrapped() && earlier->is_wrapped() && !earlier->order.early_reply && earlier->may_have_run_before())
+            continue;
         retries_.remove(*earlier);
         if (earlier->order.early_reply) {
             fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.
