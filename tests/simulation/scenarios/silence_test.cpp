@@ -240,7 +240,8 @@ SCENARIO(refused_client_list, is_asked_again_before_a_silent_connection_is_close
 
 struct a_dead_connection {};
 
-SCENARIO_FOR(a_dead_connection, takes_the_idle_shared_one_with_it, client_kind kind, synchronous, asynchronous) {
+SCENARIO_FOR(a_dead_connection, makes_the_client_check_the_idle_shared_one, client_kind kind, synchronous,
+             asynchronous) {
     deployment servers{one_server};
     either_client c{kind, servers.settings()};
     call(c, get("k")).value();
@@ -256,12 +257,10 @@ SCENARIO_FOR(a_dead_connection, leaves_a_shared_one_that_answers, client_kind ki
     either_client c{kind, servers.settings()};
     call(c, get("k").apart()).value();
     servers.primary().connections.drop_packets();
-    const auto lost = start(c, get("k").apart());
-    for (int i = 0; i < 30; ++i) {
-        call(c, incr("k")).value();
-        pass(100ms);
-    }
-    EXPECT_EQ(ending_of(lost.get()), "ok");
+    call(c, incr("k")).value();
+    pass(1s);
+    EXPECT_EQ(ending_of(call(c, get("k").apart())), "ok");
+    EXPECT_EQ(ending_of(call(c, wait(0, 100ms))), "ok");
     EXPECT_EQ(servers.primary().connections.accepted(), 4) << "two exclusive, one shared, and one for the question";
 }
 
