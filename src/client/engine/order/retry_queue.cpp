@@ -50,6 +50,11 @@ bool retry_queue::blocks(const request& r) const noexcept {
     });
 }
 
+bool retry_queue::holds_only_writes_of(const request& r) const noexcept {
+    return !any_for(queues_, r.route.attempt.ordered_by(),
+                    [](const queue& q) { return !q.is_held() || !q.reads_pass; });
+}
+
 bool retry_queue::is_earlier_sibling(const request& one, const request& of) noexcept {
     return one.order.caller == of.order.caller && one.number() < of.number() &&
            routing::may_share_keys(one.route.attempt.ordered_by(), of.route.attempt.ordered_by());

@@ -79,6 +79,8 @@ class retry_queue final : public request_holder {
     [[nodiscard]] std::vector<request*> earlier_of_caller(const request& r);
     /// The first of them whose number is higher than `after`; nullptr if there is none.
     [[nodiscard]] request* earlier_of_caller(const request& r, std::uint64_t after) noexcept;
+    /// Whether the requests for its slot wait for their node, and for a reason that lets reads pass.
+    [[nodiscard]] bool holds_only_writes_of(const request& r) const noexcept;
     /// The request goes on waiting, but without `lacks_script`.
     void forget_lost_script(request& r) noexcept {
         lost_scripts_.remove(r);

@@ -113,7 +113,7 @@ bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
 bool slot_order::passes_refused_writes(const request& r) const noexcept {
     if (!r.facts().info->has(command_flags::readonly) || r.is_wrapped() || r.order.follows_write) return false;
     const routing::node_id node = primary_for(r);
-    return node != routing::no_node && router_.status(node).refuses_only_writes() && retries_.holds_for(node);
+    return node != routing::no_node && router_.status(node).refuses_only_writes() && retries_.holds_only_writes_of(r);
 }
 
 bool slot_order::is_kept_by_retries(request& r) {

@@ -205,7 +205,8 @@ bool request_recovery::is_at_wrong_server(const connection& on, const routing::r
     const bool is_old = topology::has_expired(on.ready_at(), now);
     const bool keeps_refusing = router.status(on.node()).has_refused_for_long(now);
     // Calls that wait behind the first transaction of each new connection would never be sent.
-    if (is_single && is_read_only) return is_old || (!keeps_refusing && on.queued() == 0);
+    const bool strands_calls = on.queued() != 0 && router.status(on.node()).refuses() != routing::refusal_scope::none;
+    if (is_single && is_read_only) return is_old || (!keeps_refusing && !strands_calls);
     if (!is_old || on.reading()) return false;
     if (engine_.of_service()) return keeps_refusing;  // until then, the sentinels are expected to name another address
     return said.target && router.named(*said.target, on.node()) == on.node();
