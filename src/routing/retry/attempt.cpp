@@ -143,11 +143,11 @@ step attempt::follow(bool ask, const endpoint* target, router& routes, const ret
 }
 
 // The server has become a replica: a failover without a cluster.
-step attempt::redirected(const endpoint* target, router& routes, const retry_policy& policy) {
-    if (!policy.follow_redirect || target == nullptr) return back_off(true, routes, policy);
+step attempt::redirected(const redirect& said, router& routes, const retry_policy& policy) {
+    if (!policy.follow_redirect || !said.target) return back_off(true, routes, policy);
     if (++so_far_.redirects > policy.max_redirects) return finish(verdict::too_many_redirects, true);
-    const node_id node = routes.named(*target, at_);
-    if (node == no_node || node == at_) return back_off(true, routes, policy);
+    const node_id node = said.is_outdated ? routes.primary(0) : routes.named(*said.target, at_);
+    if (node == no_node || (node == at_ && !said.is_outdated)) return back_off(true, routes, policy);
     routes.redirected(node);
     // Two servers that redirect to each other are in the middle of a failover.
     if (so_far_.redirects > 1) return back_off(true, routes, policy);
@@ -237,7 +237,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
             so_far_.redirects = 0;
             return back_off(false, routes, policy, policy.max_slow_delay);
         case rejection::redirect:
-            return redirected(r.target ? &*r.target : nullptr, routes, policy);
+            return redirected(r, routes, policy);
         // The topology is older than a failover, or a failover is in progress.
         case rejection::unblocked:
         case rejection::cluster_down:

@@ -263,7 +263,7 @@ class attempt {
     step refuse_redirect(const redirect& r, router& routes) const;
     step refuse_replica(const endpoint* primary, router& routes, const retry_policy& policy) const;
     step follow(bool ask, const endpoint* target, router& routes, const retry_policy& policy);
-    step redirected(const endpoint* target, router& routes, const retry_policy& policy);
+    step redirected(const redirect& said, router& routes, const retry_policy& policy);
     step back_off(bool refresh, router& routes, const retry_policy& policy, duration longest) noexcept;
     step back_off(bool refresh, router& routes, const retry_policy& policy) noexcept {
         return back_off(refresh, routes, policy, policy.max_delay);

@@ -38,6 +38,8 @@ struct redirect {
         target;  ///< moved, ask, redirect; an empty host means the node that replied; nullopt: unusable
 
     bool of_read = false;  ///< redirect: the refused command is a read, which a replica may answer
+    /// redirect: the client has already left this server for the primary, by an address that works. `target` may not.
+    bool is_outdated = false;
 
     /// Whether a node of a cluster has named the one that serves the slot, or has the key.
     [[nodiscard]] bool by_cluster() const noexcept { return kind == rejection::moved || kind == rejection::ask; }

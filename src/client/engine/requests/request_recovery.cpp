@@ -155,10 +155,7 @@ routing::redirect request_recovery::read_refusal(const request& r, std::string_v
                               engine_.default_deadline());
     }
     if (is_at_wrong_server(*r.wire.on, said, text)) r.wire.on->renew();
-    // The client has found the primary since, by an address that works. The one in this reply may not.
-    if (said.kind == routing::rejection::redirect && r.wire.on->is_at_former_server() &&
-        engine_.policy().max_retries != 0)
-        said.target.reset();
+    said.is_outdated = r.wire.on->is_at_former_server();
     return said;
 }
 
