@@ -39,13 +39,9 @@ node_set node_of_error(const stage& s, const error& why) {
 // A MOVED to a replica means a failover, so the client sends all calls for that shard there.
 node_set named_by_primary(const failed_call& f) {
     node_set named = 0;
-    for (const call_record& r : f.run.calls.all()) {
-        if (r.by != f.call.by) continue;
-        for (const sighting& at : r.seen) {
-            const bool is_recent = at.reply_arrived() >= f.informed && at.when < f.ended;
-            if (at.sent_to == 0 || !is_recent || at.by->index() != f.call.primary) continue;
-            named |= f.run.share_a_slot(r, f.call) ? at.sent_to : at.sent_to & f.call.shard;
-        }
+    for (const wrong_redirect& r : f.run.calls.wrong_redirects()) {
+        if (r.by != f.call.primary || r.when + f.run.plan.round_trip() < f.informed || r.when >= f.ended) continue;
+        named |= r.slot == f.run.servers.keys.keys()[f.call.key].slot ? r.to : r.to & f.call.shard;
     }
     return named;
 }
@@ -56,8 +52,9 @@ node_set with_earlier_calls(const failed_call& f) {
     node_set awaited = 0;
     for (call_number n = 1; n < f.call.number; ++n) {
         const call_record& r = f.run.calls.of(n);
-        const bool was_given_up = r.failed_with(errc::timed_out) && r.failure->may_have_run() && r.seen.empty() &&
-                                  *r.done + f.run.settings().command_timeout >= f.began;
+        if (r.options.apart || r.blocks() || r.how >= way::session) continue;
+        const bool was_given_up = !r.reads() && r.failed_with(errc::timed_out) && r.failure->may_have_run() &&
+                                  r.seen.empty() && *r.done + f.run.settings().command_timeout >= f.began;
         if (r.by == f.call.by && f.run.share_a_slot(r, f.call) && (was_given_up || !r.ended_before(f.call)))
             awaited |= set_of(r.primary);
     }
@@ -89,10 +86,9 @@ failed_call::failed_call(const stage& of, const call_record& r)
     const call_record* const at_owner =
         last_success_before(run, r, run.settings().lanes == 1 ? way::session : way::transaction);
     if (at_owner != nullptr) informed = at_owner->started;
-    former_nodes = (run.history.owners_of(r.key, informed, r.started) | with_earlier_calls(*this)) & ~nodes;
-    const node_set other = node_of_error(run, failure) & ~run.history.owners_of(r.key, informed, r.started);
-    if (other != 0) wrongly_named = other & named_by_primary(*this);
-    nodes |= wrongly_named;
+    wrongly_named = node_of_error(run, failure) & named_by_primary(*this);
+    former_nodes =
+        (run.history.owners_of(r.key, informed, r.started) | with_earlier_calls(*this) | wrongly_named) & ~nodes;
 }
 
 bool failed_call::has_retries() const {

@@ -27,7 +27,8 @@ struct failed_call {
     /// Those that had its key before it started. The client may not know that they have lost it, or still waits
     /// for their replies.
     node_set former_nodes = 0;
-    /// Its error is about this node, which does not have its key. Its primary has named the node in a MOVED.
+    /// Its error is about this node, which does not have its key. Its primary has named the node in a MOVED, so it
+    /// counts as a former one.
     node_set wrongly_named = 0;
 
     [[nodiscard]] time_point known_since() const noexcept {

@@ -99,7 +99,7 @@ const sighting* call_record::last_run() const noexcept {
 std::optional<time_point> call_record::late_reply() const {
     if (seen.empty()) return std::nullopt;
     const auto arrived = seen.back().reply_arrived();
-    return seen.back().redirects() && arrived < done ? std::nullopt : arrived;
+    return !seen.back().refusal.empty() && arrived < std::min(*done, deadline) ? std::nullopt : arrived;
 }
 
 std::vector<call_number> numbers_in(std::string_view text) {
@@ -201,7 +201,14 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
     }
 }
 
+void ledger::note_if_wrong(const call& c, std::string_view moved) {
+    if (&c.w != &world_ || c.s.connection == nullptr || !c.slot) return;
+    const node_set to = named_in_redirect(c, moved) & ~set_of(world_.nodes.owner(world_.keys.chunk_of(*c.slot)));
+    if (to != 0) wrong_redirects_.push_back({.when = scheduler::now(), .by = c.n.index(), .slot = *c.slot, .to = to});
+}
+
 void ledger::answered(const call& c, std::string_view reply) {
+    if (reply.starts_with("-MOVED ")) note_if_wrong(c, reply.substr(1, reply.find('\r') - 1));
     const std::vector<call_number> ran = std::exchange(running_, {});
     std::vector<call_number> all = ran;
     add_calls_in(c, all);

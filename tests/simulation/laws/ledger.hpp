@@ -136,14 +136,22 @@ struct call_record {
     [[nodiscard]] std::size_t runs() const noexcept;
     /// The last one in which it ran; null: there is none.
     [[nodiscard]] const sighting* last_run() const noexcept;
-    /// Of a call that was given up: when the reply to its last attempt has arrived. A redirect that the client has
-    /// followed belongs to an earlier attempt.
+    /// Of a call that was given up: when the reply to its last attempt has arrived. A refusal that has arrived
+    /// in time belongs to an earlier attempt.
     [[nodiscard]] std::optional<time_point> late_reply() const;
 };
 
 /// The numbers in a text such as "@17;@20;".
 std::vector<call_number> numbers_in(std::string_view text);
 std::string in_ms(time_point t);
+
+/// A MOVED, to a command or a subscription, that names a node which does not have the slot.
+struct wrong_redirect {
+    time_point when;
+    int by = nobody;
+    std::uint16_t slot = 0;
+    node_set to = 0;
+};
 
 class ledger {
   public:
@@ -154,6 +162,7 @@ class ledger {
     void finish(call_record& r, std::optional<error> failure);
 
     [[nodiscard]] const std::deque<call_record>& all() const noexcept { return records_; }
+    [[nodiscard]] const std::vector<wrong_redirect>& wrong_redirects() const noexcept { return wrong_redirects_; }
     [[nodiscard]] bool knows(call_number n) const noexcept { return n != 0 && n <= records_.size(); }
     [[nodiscard]] const call_record& of(call_number n) const noexcept { return records_[n - 1]; }
     [[nodiscard]] std::string describe(const call_record& r) const;
@@ -163,11 +172,13 @@ class ledger {
   private:
     void listen_to(world& deployment);
     void add_calls_in(const call& c, std::vector<call_number>& to) const;
+    void note_if_wrong(const call& c, std::string_view moved);
     void answered(const call& c, std::string_view reply);
 
     world& world_;
     timeline& history_;
     std::deque<call_record> records_;
+    std::vector<wrong_redirect> wrong_redirects_;
     std::vector<call_number> without_number_;                  // and without a result
     std::map<const link*, std::vector<call_number>> blocked_;  // the calls that the blocked command of each is for
     std::vector<call_number> running_;                         // in the request that a node is answering

@@ -60,7 +60,7 @@ time_point blocks_until(const failed_call& f, const call_record& wait) {
         if ((p.what & (stalled | unreachable | writes_paused)) != 0 && p.from <= begins)
             begins = std::max(begins, std::min(p.to, f.ended));
     }
-    return begins + wait.blocks_for;
+    return begins == *wait.done ? begins : begins + wait.blocks_for;
 }
 
 // The user's WAIT holds up the commands behind it, on any connection.
@@ -280,7 +280,9 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
 bool has_waited_for_sentinels(const failed_call& f) {
     const config& c = f.run.settings();
     // The client's question about an unknown command waits for the connection in its place.
-    const bool has_waited = f.says("for a connection") || (f.says("for a retry") && !f.says("the last error"));
+    const auto is_unknown = [](const call_record* r) { return r->module_command != nullptr; };
+    const bool has_waited =
+        f.says("for a connection") || (f.call.seen.empty() && std::ranges::any_of(f.siblings, is_unknown));
     return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) &&
            f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() && has_waited &&
            f.ended - f.began <= c.command_timeout / 2 &&

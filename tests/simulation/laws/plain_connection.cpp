@@ -90,9 +90,9 @@ bool is_sent_to_unusable_address(const failed_call& f) {
 // While its server is silent or lets the call wait, a dead connection looks like any other.
 time_point noticeable_from(const failed_call& f, const std::vector<period>& of_nodes, time_point dead_since) {
     time_point from = std::max(dead_since, f.call.started);
+    const conditions hides = f.call.seen.empty() ? delays : delays | writes_paused;
     for (const period& p : of_nodes) {
-        if ((p.what & (delays | writes_paused)) != 0 && p.from <= from + time_to_notice(f))
-            from = std::max(from, std::min(p.to, f.ended));
+        if ((p.what & hides) != 0 && p.from <= from + time_to_notice(f)) from = std::max(from, std::min(p.to, f.ended));
     }
     return from;
 }
