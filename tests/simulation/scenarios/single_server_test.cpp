@@ -176,5 +176,18 @@ SCENARIO(single_server, is_asked_itself_about_a_paused_write_after_a_dead_connec
     EXPECT_EQ(ending_of(call(c, incr("k"))), "ok");
 }
 
+// The client has the address from a REDIRECT, and the URL leads to the same server by now.
+SCENARIO(single_server, keeps_a_paused_write_when_a_blocking_command_times_out) {
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    call(c, incr("k")).value();
+    lead_url_to(successor);
+    successor.pause_writes(4s);
+    const auto paused = start(c, incr("k"));
+    EXPECT_FALSE(call(c, raw("BLPOP", "jobs", 0).within(1500ms)).has_value());
+    EXPECT_EQ(ending_of(paused.get()), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test

@@ -85,7 +85,9 @@ void node_health::disconnected(const connection& c, const error& why) noexcept t
     if (c.exclusive() && engine_.nodes().answers(c.node())) return;  // only this connection was closed
     engine_.router().set_health(c.node(), routing::health::silent);
     if (c.reading()) return;
-    if (!c.is_for_probes()) engine_.updater().disconnected(c.node());
+    // The server may only have paused writes. It has kept its address as long as the shared connection lasts.
+    const bool is_only_late = c.exclusive() && why == errc::timed_out && engine_.nodes().connected(c.node(), false);
+    if (!c.is_for_probes() && !is_only_late) engine_.updater().disconnected(c.node());
     if (engine_.updater().asks(c.node())) engine_.updater().gone(c.node());
     engine_.router().replace_default_node(c.node());
     if (why.which() == errc::authentication_failed) return;  // the node runs and need not be replaced
