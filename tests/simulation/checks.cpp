@@ -228,11 +228,19 @@ bool has_later_write(const history& commands, command_number n) {
         return std::ranges::any_of(
             commands.all(), [&](const record& part) { return part.transaction == r.transaction && part.has_key(key); });
     };
+    // A later read of several keys cannot run again after a write for any of them.
+    const auto is_tied_to_call = [&](std::size_t key) {
+        return is_key_of_call(key) ||
+               std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& read) {
+                   return read.what == operation::mget && read.submitted <= r.done && read.has_key(key) &&
+                          (is_key_of_call(read.key) || std::ranges::any_of(read.more_keys, is_key_of_call));
+               });
+    };
     return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
         const bool writes = changes_its_key(later.what) || later.transaction != 0;
         const bool may_have_run = later.failure ? later.failure->may_have_run() : !later.recorded;
         return writes && may_have_run && later.submitted <= r.done &&
-               (is_key_of_call(later.key) || std::ranges::any_of(later.more_keys, is_key_of_call));
+               (is_tied_to_call(later.key) || std::ranges::any_of(later.more_keys, is_tied_to_call));
     });
 }
 

@@ -116,8 +116,8 @@ bool has_answered_since_trouble(const failed_call& f) {
     if (f.named_former_node() != 0 || is_behind_unanswered_confirmed_write(f)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
-        // The client does not ask what kind of command this is, and a node that loads its data runs some.
-        if (r.module_command != nullptr && r.options.target != aim::none) return false;
+        // The client does not know the slot of this command, and a node that loads its data runs some.
+        if (r.module_command != nullptr && (r.options.target != aim::none || !f.run.plan.is_cluster())) return false;
         const sighting* const run = r.last_run();
         const bool by_same_key = r.key == f.call.key && !f.call.is_keyless() && f.call.how < way::session;
         const bool is_same_lane = f.run.settings().lanes == 1 || by_same_key;
@@ -279,10 +279,12 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
 // A client that hears no announcements asks each second. If such a round has not ended, the next call waits for it.
 bool has_waited_for_sentinels(const failed_call& f) {
     const config& c = f.run.settings();
-    // The client's question about an unknown command waits for the connection in its place.
-    const auto is_unknown = [](const call_record* r) { return r->module_command != nullptr; };
+    // The client's question about an unknown command waits for the connection. Later calls wait behind that command.
+    const auto is_unknown = [&f](const call_record& r) {
+        return r.module_command != nullptr && r.by == f.call.by && r.number <= f.call.number && !r.ended_before(f.call);
+    };
     const bool has_waited =
-        f.says("for a connection") || (f.call.seen.empty() && std::ranges::any_of(f.siblings, is_unknown));
+        f.says("for a connection") || (f.call.seen.empty() && std::ranges::any_of(f.run.calls.all(), is_unknown));
     return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) &&
            f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() && has_waited &&
            f.ended - f.began <= c.command_timeout / 2 &&

@@ -6,6 +6,7 @@
 
 #include "laws/calls.hpp"
 #include "laws/checks.hpp"
+#include "servers/cluster.hpp"
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -173,9 +174,10 @@ bool has_url_led_to_neighbour(const stage& s) {
         if (std::any_of(seeds.begin(), seeds.end(), [&host](const endpoint& seed) { return seed.host == host; }))
             return true;
     }
-    // A name may be outdated when the client starts. It asks again later than a run lasts.
+    // A name or load balancer may be outdated when the client starts. It asks again later than a run lasts.
     const sighting* const first = first_sighting(s);
-    return first != nullptr && first->foreign && seeds.front().host == "seed.sim";
+    return first != nullptr && first->foreign &&
+           (seeds.front().host == "seed.sim" || seeds.front().host == load_balancer.host());
 }
 
 std::vector<attempt> examine(stage& s, tested_client& client, party who, receivers its, other_clients& others) {
