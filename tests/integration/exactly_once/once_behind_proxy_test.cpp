@@ -76,7 +76,9 @@ TEST_F(once_behind_proxy, divides_a_pipeline_by_key) {
         all.add(incr(key));
         all.add(incr(key));
     }
-    client c{settings()};
+    config patient = settings();
+    patient.command_timeout = 60s;  // The keys with one hash tag take many rounds.
+    client c{patient};
     c.connect();
     c.execute(get("x"));
     const auto results = c.execute(all);
