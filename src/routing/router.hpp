@@ -119,12 +119,9 @@ class router {
     }
     /// ASK has led to the node. It is a member although the topology may not list it yet, until it stops answering.
     /// If the topology still lists it as a replica, the next one may omit it.
-    void note_importing(node_id node) noexcept {
-        nodes_[node].imports = !is_primary(node);
-        nodes_[node].is_new = !serves(node);
-    }
+    void note_importing(node_id node) noexcept { nodes_[node].imports = nodes_[node].is_new = !is_primary(node); }
     /// Whether no topology has listed the node since then. It counts as a primary that was not replaced.
-    [[nodiscard]] bool is_new_node(node_id node) const noexcept { return nodes_[node].is_new; }
+    [[nodiscard]] bool is_new_node(node_id node) const noexcept { return nodes_[node].is_new && !serves(node); }
     [[nodiscard]] bool is_member(node_id node) const noexcept { return serves(node) || nodes_[node].imports; }
     /// Primaries that had no slots in the last topology. They hold keys while they import their first one.
     [[nodiscard]] std::span<const node_id> primaries_without_slots() const noexcept { return without_slots_; }

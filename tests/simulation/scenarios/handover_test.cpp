@@ -220,5 +220,28 @@ SCENARIO(handover, read_for_the_primary_does_not_use_the_replica_connection_of_i
     EXPECT_EQ(replies.get()[of_primary].value(), "new");
 }
 
+SCENARIO_FOR(handover, blocking_command_waits_at_a_silent_former_replica_that_imports, bool is_listed, true, false) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, get("b")).value();
+    server& added = servers.replica(1);
+    servers.world().nodes.begin_shard(added.node());
+    for (const auto chunk : servers.primary().node().word().chunks)
+        ASSERT_TRUE(servers.world().nodes.migrate(chunk, added.node().index(), 1min, true));
+    pass(500ms);
+    if (!is_listed) c.refresh_topology();
+    pass(500ms);
+    call(c, get("b")).value();
+    const auto popped = start(c, blpop({"{b}jobs"}, 0s));
+    pass(20ms);
+    added.stop();
+    const auto read = start(c, get("b"));
+    pass(4s);
+    added.resume();
+    call(c, rpush("{b}jobs", {"job"})).value();
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+    EXPECT_EQ(ending_of(read.get()), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::handover_test

@@ -16,7 +16,8 @@ namespace {
 // At a node that is no longer in the topology. Further writes to a replaced primary are lost. But one that has only
 // given its slots away answers what it has got, and sends blocked calls on; if it hangs, the check for silence notices.
 bool may_await_replies(const engine& e, const connection& c) noexcept {
-    if (e.one_shard() || e.router().head_of(c.node()) != routing::no_node) return false;
+    const bool has_successor = e.router().head_of(c.node()) != routing::no_node && !e.router().is_new_node(c.node());
+    if (e.one_shard() || has_successor) return false;
     return e.router().has_merged(c.node()) || !c.blocks_unwatched();
 }
 
