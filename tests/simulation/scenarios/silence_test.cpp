@@ -264,5 +264,27 @@ SCENARIO_FOR(a_dead_connection, leaves_a_shared_one_that_answers, client_kind ki
     EXPECT_EQ(servers.primary().connections.accepted(), 4) << "two exclusive, one shared, and one for the question";
 }
 
+struct a_command_with_hidden_keys {};
+
+// While its own node is silent, the client asks another one for the keys. That one pauses writes for longer.
+SCENARIO(a_command_with_hidden_keys, runs_when_its_node_is_back) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    for (const char* const key : {"a", "b", "c"}) call(c, raw("SIM.MOVABLE", key, "1")).value();
+    servers.primary(0).stop();
+    const auto read = start(c, get("06S"));
+    pass(1200ms);
+    call(c, raw("ECHO", "to another node")).value();
+    servers.primary(1).pause_writes(10s);
+    servers.primary(2).pause_writes(10s);
+    const std::array paused{start(c, incr("c")), start(c, incr("a"))};
+    const auto write = start(c, raw("SIM.MOVABLE", "b", "1").within(4s));
+    pass(500ms);
+    servers.primary(0).resume();
+    EXPECT_EQ(ending_of(write.get()), "ok");
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    for (const auto& each : paused) EXPECT_FALSE(each.get().has_value());
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::silence_test

@@ -125,7 +125,7 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     }
     if (!keys_.contains(r.number())) ask_for_keys(r, known, words);
     const auto asked = keys_.find(r.number());
-    if (!asked->second.has_answer) return false;
+    if (asked == keys_.end() || !asked->second.has_answer) return false;
     facts.route = asked->second.found.route;
     facts.slot = asked->second.found.slot;
     r.facts() = facts;
@@ -149,10 +149,13 @@ void command_resolver::ask_for_keys(const request& r, const described_command& k
     std::vector<std::string_view> all{"COMMAND", "GETKEYS"};
     all.insert(all.end(), words.begin(), words.end());
     const io::time_point deadline = engine_.default_deadline();
-    keys_.try_emplace(r.number(), keys_of_request{.found = guess, .deadline = deadline});
+    const routing::node_id whom = whom_to_ask(guess);
+    const bool is_elsewhere = whom == routing::no_node && guess.route == key_route::slot;
+    const io::time_point until = is_elsewhere ? std::min(deadline, io::clock::now() + ask_again_after) : deadline;
+    keys_.try_emplace(r.number(), keys_of_request{.found = guess, .deadline = deadline, .is_elsewhere = is_elsewhere});
     try {
         engine_.queries().ask(
-            whom_to_ask(guess), routing::query_of(command_id::command_getkeys, all), deadline,
+            whom, routing::query_of(command_id::command_getkeys, all), until,
             [this, number = r.number(), slot = r.facts().slot](const auto& keys) { keys_found(number, slot, keys); });
     } catch (const std::bad_alloc&) {
         keys_.erase(r.number());
@@ -186,6 +189,8 @@ void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, cons
         asked.found.route = key_route::any;
         for (const reply_view key : *answer) note_key(asked.found, key.text());
     }
+    // The request asks again: its own node may be back, and must not wait for a silent one.
+    if (!answer && asked.is_elsewhere && answer.error() == errc::timed_out) keys_.erase(number);
     answered_.insert(slot);
     if (!scheduled() && !engine_.closed()) engine_.timers().add(*this, io::clock::now());
 }

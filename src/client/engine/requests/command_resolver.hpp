@@ -47,6 +47,7 @@ class command_resolver final : private timed {
     struct keys_of_request {
         command_facts found;  // its route and slot; by its first argument, unless the answer is of use
         io::time_point deadline;
+        bool is_elsewhere = false;  // the node that will probably get the command is down, so another one is asked
         bool has_answer = false;
     };
 
