@@ -275,6 +275,18 @@ class option_check {
         return (stage_.history.during(stage_.nodes_for(read), from, *read.done) & changing) != 0;
     }
 
+    // For a cache hit, the last read that has fetched the same reply.
+    [[nodiscard]] const call_record& source_of(const call_record& read) const {
+        if (read.what != verb::cached_read || read.runs() != 0) return read;
+        for (call_number n = read.last_started; n != 0; --n) {
+            const call_record& r = stage_.calls.of(n);
+            if (r.what == read.what && r.by == read.by && r.key == read.key && r.reply == read.reply && r.succeeded() &&
+                r.done <= read.done && r.runs() != 0)
+                return r;
+        }
+        return read;
+    }
+
     // A node without the write has taken over, and has answered the read. A later failover may bring the write back.
     [[nodiscard]] bool is_read_at_successor(const call_record& write, const call_record& read) const {
         const sighting* const written = write.last_run();
@@ -297,7 +309,8 @@ class option_check {
                 return stage_.found.except(excuse::other_rule);
             }
             misses_lost_write = true;
-            if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r) || is_read_at_successor(*write, r))
+            if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r) ||
+                is_read_at_successor(*write, source_of(r)))
                 continue;
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
