@@ -52,14 +52,19 @@ bool reply_was_there(const failed_call& f) {
            !has_run_too_early(f, *run) && !is_behind_full_queue(f, *run);
 }
 
+// When these nodes get to a command that they have had since then, or the end of the call.
+time_point held_up_until(const failed_call& f, node_set nodes, time_point since) {
+    for (const period& p : f.run.history.periods_of(nodes)) {
+        if ((p.what & (stalled | unreachable | writes_paused)) != 0 && p.from <= since)
+            since = std::max(since, std::min(p.to, f.ended));
+    }
+    return since;
+}
+
 // A WAIT that was given up still blocks its connection when the server gets to it.
 time_point blocks_until(const failed_call& f, const call_record& wait) {
     if (!wait.failure || !wait.failure->may_have_run()) return wait.done.value_or(time_point::max());
-    time_point begins = *wait.done;
-    for (const period& p : f.run.history.periods_of(f.nodes)) {
-        if ((p.what & (stalled | unreachable | writes_paused)) != 0 && p.from <= begins)
-            begins = std::max(begins, std::min(p.to, f.ended));
-    }
+    const time_point begins = held_up_until(f, f.nodes, *wait.done);
     return begins == *wait.done ? begins : begins + wait.blocks_for;
 }
 
@@ -145,6 +150,7 @@ time_point counts_until(const failed_call& f, const call_record& r) {
         const auto answered = r.late_reply();
         time_point end = std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout));
         if (!answered) {
+            end = std::max(end, held_up_until(f, f.run.nodes_for(r), *r.done));
             // Its connection may have broken later, while the server held it.
             const time_point held = r.seen.empty() ? *r.done : std::max(*r.done, r.seen.back().when);
             for (const period& p : f.run.history.broken_connections(f.run.nodes_for(r), *r.done, held))
