@@ -41,10 +41,11 @@ bool was_overtaken_without_script(const failed_call& f) {
     });
 }
 
-// Its first attempt could do no harm if it arrived late.
+// Its first attempt could do no harm if it arrived late, and neither could a second one after a lost confirmation.
 bool is_reading_transaction(const failed_call& f) {
     return f.call.how == way::transaction && std::ranges::all_of(f.siblings, &call_record::reads) &&
-           f.says("the first attempt may still reach");
+           (f.says("the first attempt may still reach") ||
+            (f.says("was not confirmed") && f.has_met_broken_connection()));
 }
 
 // Once writes for two slots have timed out, a pipeline takes them for writes to every slot.
