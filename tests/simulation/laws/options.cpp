@@ -276,15 +276,15 @@ class option_check {
     }
 
     // For a cache hit, the last read that has fetched the same reply.
-    [[nodiscard]] const call_record& source_of(const call_record& read) const {
-        if (read.what != verb::cached_read || read.runs() != 0) return read;
+    [[nodiscard]] call_number source_of(const call_record& read) const {
+        if (read.what != verb::cached_read || read.runs() != 0) return read.number;
         for (call_number n = read.last_started; n != 0; --n) {
             const call_record& r = stage_.calls.of(n);
             if (r.what == read.what && r.by == read.by && r.key == read.key && r.reply == read.reply && r.succeeded() &&
                 r.done <= read.done && r.runs() != 0)
-                return r;
+                return n;
         }
-        return read;
+        return read.number;
     }
 
     // A node without the write has taken over, and has answered the read. A later failover may bring the write back.
@@ -310,7 +310,7 @@ class option_check {
             }
             misses_lost_write = true;
             if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r) ||
-                is_read_at_successor(*write, source_of(r)))
+                is_read_at_successor(*write, stage_.calls.of(source_of(r))))
                 continue;
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
