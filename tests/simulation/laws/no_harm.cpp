@@ -52,7 +52,7 @@ bool reply_was_there(const failed_call& f) {
            !has_run_too_early(f, *run) && !is_behind_full_queue(f, *run);
 }
 
-// When these nodes get to a command that they have had since then, or the end of the call.
+// The end of the stalls and pauses that delay a command from `since` on. At the latest, the end of the failed call.
 time_point held_up_until(const failed_call& f, node_set nodes, time_point since) {
     for (const period& p : f.run.history.periods_of(nodes)) {
         if ((p.what & (stalled | unreachable | writes_paused)) != 0 && p.from <= since)

@@ -209,7 +209,7 @@ void node_health::found_dead(const connection& c) {
     // The next connections may reach another server, and this one could not answer questions about them.
     if (engine_.layout() == detail::layout::one_server)
         leave_server(engine_, c.node(), why, [](const connection& any) { return any.is_for_probes() && any.unused(); });
-    // It may work, and WAIT and the cache depend on it. So it is only checked.
+    // The shared connection may work, and WAIT and the cache depend on it. So it only gets a PING.
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
     if (shared != nullptr && shared != &c && shared->ready() && shared->unused() && c.is_silent_like(*shared))
         shared->ask_first();
