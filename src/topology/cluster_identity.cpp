@@ -11,7 +11,10 @@ cluster_identity::cluster_identity(const shard_map& map, std::string_view teller
         if (shard.slots.empty()) continue;  // CLUSTER SLOTS does not list it
         ids_.push_back(shard.primary.id);
         primaries_.push_back(shard.primary.id);
-        for (const node_info& replica : shard.replicas) ids_.push_back(replica.id);
+        for (const node_info& replica : shard.replicas) {
+            ids_.push_back(replica.id);
+            if (!teller.empty() && replica.id == teller) is_told_by_replica_ = true;
+        }
     }
     std::erase(ids_, std::string{});
     std::sort(ids_.begin(), ids_.end());
@@ -48,6 +51,10 @@ auto cluster_identity::relation_to(const cluster_identity& other) const noexcept
 
 auto cluster_identity::relation_to(const cluster_identity& other, bool is_from_url) const noexcept -> relation {
     const relation found = relation_to(other);
+    // A new member that takes over omits the former primary for a second or two. Until then, only that one links them.
+    const bool names_successor = other.is_told_by_replica_ && other.primaries_.size() == 1 && primaries_.size() == 1 &&
+                                 primaries_.front() == other.teller_;
+    if (names_successor) return found;
     const bool names_unknown = other.ids_.size() > 1;  // and not just itself, since all others have failed or left
     return found == relation::unclear && !is_from_url && ids_.size() > 2 && names_unknown ? relation::other : found;
 }

@@ -39,7 +39,8 @@ class cluster_identity {
     /// The same for all nodes that a member does not list.
     void distrust_all_but(const cluster_identity& listed);
     [[nodiscard]] relation relation_to(const cluster_identity& other) const noexcept;
-    /// The same, but only an address of the URL may claim that several known nodes were all replaced.
+    /// The same, but only an address of the URL may claim that several known nodes were all replaced. So may the only
+    /// primary, if it has become a replica.
     [[nodiscard]] relation relation_to(const cluster_identity& other, bool is_from_url) const noexcept;
     [[nodiscard]] const std::string& teller() const noexcept { return teller_; }
 
@@ -47,6 +48,7 @@ class cluster_identity {
     std::vector<std::string> ids_;  // sorted
     std::vector<std::string> primaries_;
     std::string teller_;
+    bool is_told_by_replica_ = false;
     std::set<std::string, std::less<>> distrusted_;
 };
 

@@ -61,6 +61,28 @@ TEST(cluster_identity, is_the_same_for_a_new_member_that_lists_a_known_primary) 
     EXPECT_EQ(known.relation_to(cluster_identity{map_of({"y", "a", "x"}), "x"}), relation::unclear);
 }
 
+TEST(cluster_identity, is_unclear_if_the_only_primary_names_an_unknown_successor) {
+    const cluster_identity told{map_of({"x", "a", "y"}), "a"};
+    const cluster_identity known{map_of({"a", "b", "c"})};
+    EXPECT_EQ(known.relation_to(told, false), relation::unclear) << "b and c go first, if they answer";
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"x", "b"}), "b"}, false), relation::other) << "a replica";
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"x", "y"}), "a"}, false), relation::other) << "not listed";
+}
+
+TEST(cluster_identity, is_another_if_a_former_primary_reports_that_other_shards_have_changed_too) {
+    const auto with_second_shard = [](const shard_map& map) {
+        shard_info first = map.shards().front();
+        first.slots = {{1, slot_count - 1}};
+        return shard_map{{first, shard_info{.primary = {.id = "z", .address = {"10.0.0.2", 1}}, .slots = {{0, 0}}}}};
+    };
+    const shard_map known = map_of({"a", "b", "c"});
+    const shard_map told = map_of({"x", "a"});
+    EXPECT_EQ(cluster_identity{known}.relation_to(cluster_identity{with_second_shard(told), "a"}, false),
+              relation::other);
+    EXPECT_EQ(cluster_identity{with_second_shard(known)}.relation_to(cluster_identity{told, "a"}, false),
+              relation::other);
+}
+
 TEST(cluster_identity, stays_the_same_when_addresses_roles_and_some_nodes_change) {
     EXPECT_EQ(between(map_of({"a", "b", "c"}), map_of({"c", "a", "b"}, 100)), relation::same);
     EXPECT_EQ(between(map_of({"a", "b", "c", "d"}), map_of({"x", "y", "c", "d", "z"})), relation::same);
