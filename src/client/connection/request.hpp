@@ -431,6 +431,8 @@ class request : public timed,
     [[nodiscard]] void* started() const noexcept { return at_end.has(on_end::tell_observer) ? trace.started : nullptr; }
     /// Whether an earlier attempt has lost its reply.
     [[nodiscard]] bool may_have_run_before() const noexcept { return route.attempt.may_have_run(); }
+    /// Whether the server may have recorded the result of such an attempt.
+    [[nodiscard]] bool may_have_record() const noexcept { return is_wrapped() && may_have_run_before(); }
     /// For a request that waits for a connection to this node: whether another one serves its slot by now.
     [[nodiscard]] bool is_for_other_node(const routing::router& router, routing::node_id awaited) const noexcept {
         const routing::attempt& tried = route.attempt;

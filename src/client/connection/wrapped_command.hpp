@@ -15,6 +15,7 @@
 #include "routing/node_id.hpp"
 #include "routing/retry/order_key.hpp"
 
+#include <valkeyxx/error.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::clients {
@@ -40,6 +41,9 @@ class wrapped_command {
     /// The wrapped requests that the server must have run before it runs this one: see once_order. Valid until the next
     /// call.
     [[nodiscard]] virtual std::span<const request* const> earlier() = 0;
+    /// A later command has passed it, so it must not run any more. It gets the result of an earlier attempt if the
+    /// server has recorded one, and otherwise this error.
+    virtual void limit_to_record(error otherwise) noexcept = 0;
 
     // --- replies ---
 

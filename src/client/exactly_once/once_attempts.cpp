@@ -24,7 +24,8 @@ std::array<std::string_view, 2> once_attempts::begin_attempt(routing::node_id no
          .protocol = protocol,
          .in_doubt = place_.call->may_have_run_before(),
          .may_be_proxy = engine_.connect_state_of(node).may_be_proxy == true,
-         .history = history_});
+         .history = history_,
+         .is_overtaken = overtaken_.has_value()});
     once_calls::attempt_room& room = once_of(engine_).room;
     room.records.clear();
     for (const request* const call : earlier()) {
@@ -98,6 +99,7 @@ auto once_attempts::effect_of(reply_view reply) noexcept -> effect {
 
 void once_attempts::repeats_after_reply() {
     unconfirmed_.reset();
+    overtaken_.reset();  // it has run before the later command
     dialogue_.answered(place_.call->answered_by(), history_);
 }
 

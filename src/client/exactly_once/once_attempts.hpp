@@ -40,6 +40,8 @@ class once_attempts final : public wrapped_command {
     }
     /// The result of the script, if replicas have not confirmed the last attempt; otherwise nullptr.
     [[nodiscard]] const value* unconfirmed_result() const noexcept { return unconfirmed_.get(); }
+    /// The error that limit_to_record() was given.
+    [[nodiscard]] const std::optional<error>& overtaken() const noexcept { return overtaken_; }
 
     /// For a call with a name: see features::once_head::mark.
     void set_mark(features::once_record mark) { mark_ = std::make_unique<features::once_record>(std::move(mark)); }
@@ -69,6 +71,7 @@ class once_attempts final : public wrapped_command {
                                                                 bool is_whole) override;
     [[nodiscard]] std::span<const routing::key_id> keys() const noexcept override { return dialogue_.request().keys(); }
     [[nodiscard]] std::span<const request* const> earlier() override;
+    void limit_to_record(error otherwise) noexcept override { overtaken_ = std::move(otherwise); }
     [[nodiscard]] std::optional<std::string_view> refusal_in(reply_view reply) noexcept override;
     [[nodiscard]] bool is_refusal(std::string_view error) const noexcept override;
     [[nodiscard]] next_step refused(std::string_view error) override;
@@ -87,6 +90,7 @@ class once_attempts final : public wrapped_command {
     std::unique_ptr<value> unconfirmed_;
     std::unique_ptr<features::once_record> mark_;
     std::optional<connection_mark> refused_on_;
+    std::optional<error> overtaken_;
     std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
     bool names_others_ = false;  // the last attempt does
     bool is_safe_ = false;

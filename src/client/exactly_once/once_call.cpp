@@ -260,6 +260,8 @@ bool once_call::keep_order(child_request& again, const error& why) const {
 
 void once_call::failed(child_request& child, error why) noexcept {
     if (&child != &call_) return fail(std::move(why));
+    if (const auto& refusal = attempts_.overtaken(); refusal && features::is_gone_error(why.text()))
+        return fail(engine_.with_circumstances(call_, *refusal, executed::unknown));
     if (attempts_.is_single() && is_worth_splitting(why)) return start_with_own_record(why);
     if (does_without_record(why)) return;
     const value& beside = dialogue_.beside_refusal();

@@ -28,7 +28,7 @@ void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     if (terms.in_doubt) may_have_run();
     open_ = terms.latest;
     protocol_ = terms.protocol;
-    const bool only_looks = expired_ || may_have_expired(terms.latest) ||
+    const bool only_looks = terms.is_overtaken || expired_ || may_have_expired(terms.latest) ||
                             std::ranges::count(answered_, std::pair{terms.node, terms.history}) != 0;
     const bool may_miss_its_server = terms.may_be_proxy && !(passes_keys_ && request_.follows_first_key());
     request_.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol);

@@ -4,6 +4,7 @@
 // look for its record
 //   - at a node that has answered it before, in the same replication history, and
 //   - if an earlier attempt may have run, and the server's clock has gone on so far that its record may have expired.
+// The same applies if a later command has overtaken the request, since a run would then change their order.
 #pragma once
 
 #include <chrono>
@@ -37,6 +38,7 @@ class once_dialogue {
         bool in_doubt = false;      ///< an earlier attempt was sent, and has no reply
         bool may_be_proxy = false;  ///< the node may divide the keys among servers by a rule of its own
         std::size_t history = 0;    ///< see routing::offset_memory::history()
+        bool is_overtaken = false;  ///< a later command for its keys may have run
     };
     /// Prepares the tail of the request for the next attempt.
     void begin_attempt(const attempt_terms& terms) noexcept;

@@ -1,4 +1,6 @@
 // Which commands are sent again after their connection was lost, and in which order.
+#include <tuple>
+
 #include "scenarios/support/scenario.hpp"
 #include "servers/server_commands.hpp"
 
@@ -172,6 +174,18 @@ SCENARIO(a_refused_write, is_sent_again_if_only_an_earlier_write_for_its_key_has
     EXPECT_EQ(servers.primary().value_of("k"), "0ab");
 }
 
+SCENARIO(a_refused_write, does_not_let_a_read_of_its_slot_see_a_later_write_that_timed_out) {
+    servers.primary().node().scripts.clear();
+    const auto refused = start(c, append("k", "b").exactly_once());
+    const auto read = start(c, get("{k}2"));
+    const auto later = start(c, append("{k}2", "c").within(20ms));
+    release_calls();
+    EXPECT_EQ(ending_of(refused.get()), "ok");
+    EXPECT_EQ(read.get().value(), std::nullopt);
+    EXPECT_EQ(ending_of(later.get()), "timed_out, may have run");
+    EXPECT_EQ(servers.primary().value_of("{k}2"), "c");
+}
+
 struct a_pipeline_apart {
     deployment servers{one_server};
 };
@@ -230,6 +244,69 @@ SCENARIO(a_repeated_write, whose_script_is_lost_does_not_run_after_a_later_write
     EXPECT_EQ(ending_of(first.get()), "ok");
     EXPECT_EQ(ending_of(second.get()), "server_error, may have run");
     EXPECT_EQ(only.value_of("k"), "0ac");
+}
+
+// The replies to the repeats arrive late, so that later calls can time out before the client reads the refusal.
+struct a_refused_repeat : a_repeated_write {
+    auto start_repeat(bool has_run) {
+        only.set_round_trip(100ms);
+        if (!has_run) only.connections.drop_packets();
+        std::ignore = start(c, append("k", "a"));
+        auto repeated = start(c, append("k", "b"));
+        pass(75ms);
+        c.disconnect();
+        pass_until("the script is lost", [this] { return is_lost; });
+        only.connections.hold_packets();
+        return repeated;
+    }
+
+    void release_replies() {
+        pass(200ms);
+        only.connections.release_packets();
+    }
+};
+
+SCENARIO_FOR(a_refused_repeat, gets_the_result_of_its_first_attempt_after_a_later_write, bool times_out, false, true) {
+    const auto repeated = start_repeat(true);
+    const auto later = start(c, append("k", "c").repeatable().within(times_out ? 100ms : 2000ms));
+    release_replies();
+    EXPECT_EQ(repeated.get().value(), 3);
+    EXPECT_EQ(ending_of(later.get()), times_out ? "timed_out, may have run" : "ok");
+    EXPECT_EQ(only.value_of("k"), "0abc");
+}
+
+SCENARIO(a_refused_repeat, runs_although_a_later_write_with_a_record_has_timed_out) {
+    const auto repeated = start_repeat(false);
+    const auto given_up = start(c, append("k", "c").within(100ms));
+    const auto read = start(c, get("k"));
+    release_replies();
+    EXPECT_EQ(repeated.get().value(), 3);
+    EXPECT_EQ(ending_of(given_up.get()), "timed_out, may have run");
+    EXPECT_EQ(read.get().value(), "0ab");
+}
+
+SCENARIO(a_refused_repeat, does_not_run_after_a_write_that_follows_one_that_has_timed_out) {
+    const auto repeated = start_repeat(false);
+    const auto given_up = start(c, append("k", "c").within(100ms));
+    const auto later = start(c, append("k", "d").repeatable());
+    release_replies();
+    EXPECT_EQ(ending_of(repeated.get()), "server_error, may have run");
+    EXPECT_EQ(ending_of(given_up.get()), "timed_out, may have run");
+    EXPECT_EQ(later.get().value(), 3);
+    EXPECT_EQ(only.value_of("k"), "0ad");
+}
+
+SCENARIO_FOR(a_refused_repeat, agrees_with_a_read_before_a_write_that_has_timed_out, bool has_run, false, true) {
+    const auto scripts = only.node().scripts;
+    const auto repeated = start_repeat(has_run);
+    only.node().scripts = scripts;  // as by another client
+    const auto read = start(c, get("k"));
+    const auto given_up = start(c, append("k", "c").within(100ms));
+    release_replies();
+    EXPECT_EQ(ending_of(repeated.get()), has_run ? "ok" : "server_error, may have run");
+    EXPECT_EQ(read.get().value(), has_run ? "0ab" : "0a");
+    EXPECT_EQ(ending_of(given_up.get()), "timed_out, may have run");
+    EXPECT_EQ(only.value_of("k"), has_run ? "0abc" : "0a");
 }
 
 }  // namespace

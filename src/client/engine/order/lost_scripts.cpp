@@ -20,8 +20,7 @@ bool is_ordered_by_server(const engine& e, const request& r) noexcept {
 
 // Then the server may run it, although it has refused the last attempt of the call before it.
 bool follows_earlier_attempt(const request& wrapped) noexcept try {
-    return std::ranges::any_of(wrapped.wrapped()->earlier(),
-                               [](const request* r) { return r->order.lacks_script && r->may_have_run_before(); });
+    return std::ranges::any_of(wrapped.wrapped()->earlier(), [](const request* r) { return r->may_have_record(); });
 } catch (const std::bad_alloc&) {
     return true;
 }
@@ -41,6 +40,11 @@ bool has_given_up_write_for(engine& e, const request& r, bool also_wrapped) {
     return given_up.precede_on(*r.wire.on, r.route.attempt.ordered_by());
 }
 
+// If it ran again. The client does not read the reply to a write that it has given up.
+bool could_see_later_write(engine& e, const request& read) {
+    return has_given_up_write_for(e, read, !e.order().refuses_wrapped_writes_after(read));
+}
+
 }  // namespace
 
 bool must_not_run_late(const engine& e, const request& r) noexcept {
@@ -56,11 +60,13 @@ bool wait_for_later_calls(engine& e, request& refused) {
     const bool is_first = refused.is_wrapped() && ((e.runs_once() && refused.is_confirmed()) ||
                                                    (refused.has_caller() && refused.order.caller->timed_out != 0));
     if (refused.order.lacks_script && !is_first && has_given_up_write_for(e, refused, !refused.is_wrapped())) {
-        e.order().end_overtaken(refused);
-        return false;
+        if (!refused.may_have_record()) {
+            e.order().end_overtaken(refused);
+            return false;
+        }
+        refused.order.lacks_script = false;
+        slot_order::limit_to_record(refused);
     }
-    // A later wrapped write may follow its first attempt. A read that ran again could see that write.
-    if (refused.may_have_run_before() && has_given_up_write_for(e, refused, true)) refused.order.lacks_script = false;
     if (refused.order.behind_lost_script && e.order().is_held(refused)) return true;
 
     // The other scripts on the connection will probably be refused, too. A read of several slots may run again.
@@ -91,7 +97,7 @@ bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcep
     later.order.behind_lost_script = false;
     if (!later.keeps_order_with_calls() || !e.order().follows_lost_script(later)) return false;
     const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
-    if (!is_read || reply.is_error()) {
+    if (!is_read || reply.is_error() || could_see_later_write(e, later)) {
         e.order().fail_lost_scripts_before(later);
         return false;
     }

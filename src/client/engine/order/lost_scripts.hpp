@@ -8,6 +8,9 @@
 //   a read has run           the read is sent again, after the script
 //   a write has run          if they may have a key in common, the refused call fails, and reads keep their replies
 //
+// An earlier attempt of a wrapped call may have run, in the right order. Instead of failing, such a call asks the
+// server for its record, and fails only if there is none.
+//
 // Within a pipeline, slot_order does the same for any refusal. Requires the engine's lock.
 #pragma once
 

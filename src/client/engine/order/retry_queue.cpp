@@ -116,10 +116,11 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
     const auto [entry, added] = queues_.try_emplace(key_of(in, shard), *this, key_of(in, shard));
     queue& together = entry->second;
     try {
-        if (r.order.lacks_script) lost_scripts_.add(r);
+        if (r.order.lacks_script) (r.may_have_record() ? refused_repeats_ : lost_scripts_).add(r);
         if (r.order.holds_keys) key_holders_.add(r);
     } catch (const std::bad_alloc&) {
         lost_scripts_.remove(r);
+        refused_repeats_.remove(r);
         if (added) queues_.erase(entry);
         throw;
     }
@@ -217,7 +218,10 @@ void retry_queue::count_retries(request& r) noexcept {
 
 void retry_queue::leave(request& r) noexcept {
     count_retries(r);
-    if (r.order.lacks_script) lost_scripts_.remove(r);
+    if (r.order.lacks_script) {
+        lost_scripts_.remove(r);
+        refused_repeats_.remove(r);
+    }
     if (r.order.holds_keys) key_holders_.remove(r);
     if (r.order.caller != nullptr) --r.order.caller->waiting;
     if (r.order.waits_for >= loads_.size()) return;

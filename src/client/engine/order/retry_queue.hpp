@@ -84,11 +84,17 @@ class retry_queue final : public request_holder {
     /// The request goes on waiting, but without `lacks_script`.
     void forget_lost_script(request& r) noexcept {
         lost_scripts_.remove(r);
+        refused_repeats_.remove(r);
         r.order.lacks_script = false;
     }
     /// The first request with `lacks_script` that was submitted before `r` and may share this with it; or nullptr.
+    /// Requests that may have a record do not count.
     [[nodiscard]] request* lost_script_before(const request& r, requests_by_slot::sharing what) const noexcept {
         return lost_scripts_.first_before(r, what);
+    }
+    /// The same among the requests that may have a record.
+    [[nodiscard]] request* refused_repeat_before(const request& r, requests_by_slot::sharing what) const noexcept {
+        return refused_repeats_.first_before(r, what);
     }
     /// The same for a request with `holds_keys` that may share a key with it.
     [[nodiscard]] bool holds_key_of(const request& r) const noexcept {
@@ -213,6 +219,7 @@ class retry_queue final : public request_holder {
         to_release_;
     std::unordered_map<queue_key, queue> queues_;
     requests_by_slot lost_scripts_;
+    requests_by_slot refused_repeats_;
     requests_by_slot key_holders_;
     struct crowd {
         std::size_t count = 0;

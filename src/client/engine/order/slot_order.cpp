@@ -479,9 +479,6 @@ void slot_order::read_again_after_script(request& read, std::unique_ptr<value> r
 void slot_order::fail_lost_scripts_before(const request& r) noexcept {
     while (request* const earlier = retries_.lost_script_before(r, requests_by_slot::sharing::key)) {
         retries_.forget_lost_script(*earlier);
-        // The server runs `r` only if an earlier attempt of this request has run.
-        if (r.is_wrapped() && earlier->is_wrapped() && !earlier->order.early_reply && earlier->may_have_run_before())
-            continue;
         retries_.remove(*earlier);
         if (earlier->order.early_reply) {
             fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.
@@ -489,6 +486,15 @@ void slot_order::fail_lost_scripts_before(const request& r) noexcept {
         }
         end_overtaken(*earlier);
     }
+    if (r.is_wrapped()) return;  // The server runs `r` only if an earlier attempt of the other requests has run.
+    while (request* const earlier = retries_.refused_repeat_before(r, requests_by_slot::sharing::key)) {
+        retries_.forget_lost_script(*earlier);
+        limit_to_record(*earlier);
+    }
+}
+
+void slot_order::limit_to_record(request& r) noexcept {
+    r.wrapped()->limit_to_record(not_retried(*r.route.last_error));
 }
 
 routing::order_key slot_order::keys_of(const request& r) const noexcept {

@@ -199,12 +199,21 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
         return barriers_.for_all_with(r.route.attempt.ordered_by()) != 0;
     }
     [[nodiscard]] bool follows_lost_script(const request& r) noexcept {
-        return retries_.lost_script_before(r, requests_by_slot::sharing::slot) != nullptr;
+        return retries_.lost_script_before(r, requests_by_slot::sharing::slot) != nullptr ||
+               retries_.refused_repeat_before(r, requests_by_slot::sharing::slot) != nullptr;
+    }
+    /// Whether the server refuses later wrapped writes for a key of `r`, since it has not run such a request.
+    [[nodiscard]] bool refuses_wrapped_writes_after(const request& r) const noexcept {
+        const request* const first = retries_.lost_script_before(r, requests_by_slot::sharing::key);
+        return first != nullptr && first->is_wrapped() &&
+               retries_.refused_repeat_before(r, requests_by_slot::sharing::key) == nullptr;
     }
     /// @param reply  counts if the script never runs
     void read_again_after_script(request& read, std::unique_ptr<value> reply);
     /// Only those that may have a key in common with the request.
     void fail_lost_scripts_before(const request& r) noexcept;
+    /// In place of end_overtaken(), for a request that may have a record: it fails only if the server has none.
+    static void limit_to_record(request& r) noexcept;
     /// For a request in no queue. A read that has an early reply gets that reply, and a refused request fails.
     void end_overtaken(request& r) noexcept;
 
