@@ -112,10 +112,10 @@ opentelemetry: ## Build and test the optional component for OpenTelemetry
 bench: ## Build and run the benchmarks; some of them by make bench ARGS="--only pipe*"
 	@scripts/bench/bench.sh $(ARGS)
 
-bench-figures: ## Measure all figures of docs/guide/performance.md in one run, and draw its plots
+bench-figures: ## Measure the ratios of docs/guide/performance.md in one run, and draw its plots
 	@scripts/bench/bench.sh --rounds 9 --seconds 0.3 --no-callgrind --no-strace --plots docs/images \
 		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' --only 'lanes[12]' \
-		--only 'casync1024_*' --only 'large_*' \
+		--only 'casync1024_*' --only 'large_*' --only 'everyday_*' \
 		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' \
 		--only '*_single' --only '*_tag' --only set256_scattered $(ARGS)
 
