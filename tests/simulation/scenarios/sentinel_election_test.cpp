@@ -69,6 +69,28 @@ SCENARIO_FOR(election, sends_each_kind_of_write_to_the_new_primary, const char* 
     EXPECT_TRUE(old.written_keys().empty());
 }
 
+SCENARIO_FOR(election, does_not_hold_a_read_that_has_waited_with_a_write_for_the_primary, virtual_time outage, 0ms,
+             700ms) {
+    async_client c{servers.settings()};
+    call(c, set("k", "0")).value();
+    pass_until("the replica has the key", [this] { return next.value_of("k") == "0"; });
+    old.crash();
+    pass(10ms);
+    const auto first = start(c, append("k", "a"));
+    pass(50ms);
+    const auto read = start(c, get("{k}other").within(2500ms));
+    const auto second = start(c, append("k", "b"));
+    leader.announce_election();
+    pass(outage);
+    old.restart();
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    EXPECT_TRUE(holds_writes(c));
+    promote();
+    EXPECT_EQ(first.get().value(), 2);
+    EXPECT_EQ(second.get().value(), 3);
+    EXPECT_EQ(next.value_of("k"), "0ab");
+}
+
 SCENARIO(election, keeps_the_order_of_writes_and_of_reads_behind_them_in_a_pipeline) {
     config shared = servers.settings();
     shared.shared_sentinels = std::make_shared<sentinel_link>(shared);

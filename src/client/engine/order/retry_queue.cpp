@@ -166,7 +166,11 @@ void retry_queue::hold(request& r, routing::node_id node, bool reads_pass, bool 
 
 void retry_queue::hold_for_successor(request& r, routing::node_id primary) {
     lines_.try_emplace(successor);
-    line_up(place_held(r, primary, true, false), successor);
+    queue& together = place_held(r, primary, true, false);
+    line_up(together, successor);
+    // The queue has waited for the primary itself. Its reads need no successor, so each request finds its reason again.
+    if (!together.reads_pass && &together.waiting.front() == &r && !std::exchange(together.timed, true))
+        timers_.add(together, io::clock::now());
 }
 
 auto retry_queue::place_held(request& r, routing::node_id node, bool reads_pass, bool any) -> queue& {
