@@ -353,6 +353,11 @@ handshake::status handshake::on_reply(reply_view reply) {
             }
             break;
         case expect::role:
+            // In RESP2, ROLE takes the place of PING. After a fallback, only its second reply counts.
+            if (reply.is_error() && refuses_connection(reply.text()) &&
+                std::ranges::count(expected_, expect::role) == 0) {
+                return refused(reply.text());
+            }
             if (reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text())) {
                 failure_ = error{errc::cannot_connect, "the node is a replica, not the primary"};
                 return status::failed;

@@ -486,6 +486,27 @@ TEST(handshake, takes_the_run_id_if_the_server_tells_it) {
     EXPECT_EQ(run_id_after("-NOPERM not allowed\r\n"), "");
 }
 
+TEST(handshake, fails_if_the_reply_to_role_refuses_the_connection) {
+    for (const auto& [text, code] : {std::pair{"NOAUTH Authentication required.", errc::authentication_failed},
+                                     {"ERR max number of clients reached", errc::server_error},
+                                     {"DENIED Running in protected mode", errc::server_error}}) {
+        script s{{.resp3 = false, .must_be_primary = true}};
+        s.sends(request({"ROLE"}) + set_info, 3)
+            .gets(std::string{"-"} + text + "\r\n", status::failed)
+            .fails_with(text, code);
+    }
+}
+
+TEST(handshake, ignores_a_refusal_of_role_before_the_auth_of_a_fallback) {
+    constexpr auto no_auth = "-NOAUTH Authentication required.\r\n";
+    script s{{.password = "secret", .must_be_primary = true}};
+    s.sends(request({"HELLO", "3", "AUTH", "default", "secret"}) + set_info + request({"ROLE"}), 4)
+        .gets(no_auth, status::more)
+        .sends(request({"AUTH", "secret"}) + request({"ROLE"}), 2);
+    for (int i = 0; i < 3; ++i) s.gets_more_of_the_round(no_auth);
+    s.gets_more_of_the_round("+OK\r\n").gets("*1\r\n+master\r\n", status::done);
+}
+
 TEST(handshake, refuses_a_replica_where_a_primary_is_needed) {
     for (const bool resp3 : {true, false}) {
         const auto begun = [&] {
