@@ -42,6 +42,7 @@ bool retry_queue::blocks(const request& r) const noexcept {
         if (r.order.follows_write && q.waiting.front().number() < r.number()) return true;
         if (!q.own_reason && !(q.reads_pass && r.facts().info->has(command_flags::readonly))) return true;
         if (!has_siblings) return false;
+        if (is_earlier(q.waiting.back())) return true;  // usual if many short pipelines wait
         // In the common queue, a caller's commands continue together, whatever their keys: this needs no long search.
         const auto is_sibling = [&r](const request& w) { return w.order.caller == r.order.caller; };
         if (q.key != every_slot) return std::any_of(q.waiting.begin(), q.waiting.end(), is_earlier);
