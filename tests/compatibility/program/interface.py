@@ -183,7 +183,7 @@ def metrics_of(program: Path, url: str) -> dict[str, list[str]]:
         page = next(match[0] for line in bench.stderr if (match := address.search(line)))
         text = page_with_commands(page)
     finally:
-        bench.send_signal(signal.SIGINT)
+        bench.terminate()  # SIGINT is ignored in a background job, until bench has connected
         bench.wait(timeout=30)
     labels: dict[str, set[str]] = {name: set() for name in re.findall(r"^# TYPE (\S+)", text, re.MULTILINE)}
     for name, inside in re.findall(r"^(\w+)(?:\{(.*)\})? ", text, re.MULTILINE):
