@@ -28,14 +28,21 @@ std::array<std::string_view, 2> once_attempts::begin_attempt(routing::node_id no
          .is_overtaken = overtaken_.has_value()});
     once_calls::attempt_room& room = once_of(engine_).room;
     room.records.clear();
+    release_earlier_records();
     for (const request* const call : earlier()) {
         const auto& other = static_cast<const once_attempts&>(*call->wrapped());
         room.records.push_back(other.mark_ ? other.mark_.get() : &other.dialogue_.request().record());
+        if (other.reserved_) once_of(engine_).records.keep(earlier_records_.emplace_back(*other.reserved_));
     }
     names_others_ = !room.records.empty();
     const features::once_head head{
         .earlier = room.records, .mark = mark_.get(), .has_keys = dialogue_.passes_keys(), .is_whole = is_whole};
     return {dialogue_.request().head(head, dialogue_.script(), room.head), dialogue_.request().tail()};
+}
+
+void once_attempts::release_earlier_records() noexcept {
+    for (const reservation& each : earlier_records_) once_of(engine_).records.give_back(each);
+    earlier_records_.clear();
 }
 
 std::size_t once_attempts::history_of(routing::node_id node) const noexcept {

@@ -6,11 +6,13 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "client/connection/connection_mark.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/order/once_order.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_sharing.hpp"
 
 namespace valkeyxx::clients {
@@ -30,9 +32,13 @@ class sharing_calls {
 
 class once_attempts final : public wrapped_command {
   public:
-    /// @param place  names the request that is sent, and the one that it stands for
-    once_attempts(engine& e, const once_order::place& place, features::once_dialogue dialogue) noexcept
-        : engine_{e}, place_{place}, dialogue_{std::move(dialogue)} {}
+    using reservation = features::once_records::reservation;
+
+    /// @param place     names the request that is sent, and the one that it stands for
+    /// @param reserved  the record or the mark of the call; empty if it only has a record that the user has named
+    once_attempts(engine& e, const once_order::place& place, const std::optional<reservation>& reserved,
+                  features::once_dialogue dialogue) noexcept
+        : engine_{e}, place_{place}, reserved_{reserved}, dialogue_{std::move(dialogue)} {}
 
     [[nodiscard]] features::once_dialogue& dialogue() noexcept { return dialogue_; }
     [[nodiscard]] bool is_single() const noexcept {
@@ -42,6 +48,9 @@ class once_attempts final : public wrapped_command {
     [[nodiscard]] const value* unconfirmed_result() const noexcept { return unconfirmed_.get(); }
     /// The error that limit_to_record() was given.
     [[nodiscard]] const std::optional<error>& overtaken() const noexcept { return overtaken_; }
+
+    /// Gives back the records of the earlier calls that the last attempt has named: see once_records::keep().
+    void release_earlier_records() noexcept;
 
     /// For a call with a name: see features::once_head::mark.
     void set_mark(features::once_record mark) { mark_ = std::make_unique<features::once_record>(std::move(mark)); }
@@ -85,6 +94,8 @@ class once_attempts final : public wrapped_command {
 
     engine& engine_;
     const once_order::place& place_;
+    const std::optional<reservation>& reserved_;
+    std::vector<reservation> earlier_records_;
     features::once_dialogue dialogue_;
     sharing_calls* shared_by_ = nullptr;
     std::unique_ptr<value> unconfirmed_;

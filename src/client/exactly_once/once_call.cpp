@@ -34,10 +34,10 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
     : engine_{e},
       whole_{whole},
       route_{whole.facts().route},
-      has_record_{record.name == nullptr},
-      reserved_{has_record_ ? once_of(e).records.take(record.is_for_any_slot ? 0 : whole.facts().slot)
-                            : features::once_records::reservation{.number = 1}},
-      attempts_{e, place_, dialogue_for(how, commands, record.name)},
+      reserved_{record.name == nullptr
+                    ? std::optional{once_of(e).records.take(record.is_for_any_slot ? 0 : whole.facts().slot)}
+                    : std::nullopt},
+      attempts_{e, place_, reserved_, dialogue_for(how, commands, record.name)},
       observed_{std::move(observed)} {
     commands_.reserve(commands.size());
     for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
@@ -57,8 +57,8 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
     const config& settings = engine_.settings();
     const features::once_record record{
         .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
-                                : once_of(engine_).records.name_of(reserved_),
-        .number = reserved_.number,
+                                : once_of(engine_).records.name_of(*reserved_),
+        .number = name != nullptr ? 1 : reserved_->number,
         .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
     if (!features::is_script(how)) {
         const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
@@ -71,8 +71,8 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
 
 once_call::~once_call() {
     leave_order();
-    if (!has_record_) return;
-    once_of(engine_).records.give_back(reserved_);
+    if (!reserved_) return;
+    once_of(engine_).records.give_back(*reserved_);
     once_of(engine_).trial.end(call_);  // it has failed before its start
 }
 
@@ -132,13 +132,13 @@ void once_call::enter_order() {
     if (!call_.order.named || attempts_.earlier().empty()) return;
     features::once_records& records = once_of(engine_).records;
     reserved_ = records.take(whole_.facts().slot);
-    has_record_ = true;
-    attempts_.set_mark({.name = records.name_of(reserved_), .number = reserved_.number});
+    attempts_.set_mark({.name = records.name_of(*reserved_), .number = reserved_->number});
 }
 
 void once_call::leave_order() noexcept {
     if (!place_.entered()) return;  // the engine may be gone
     engine_.order().once_calls().leave(place_);
+    attempts_.release_earlier_records();
 }
 
 void once_call::give_up(giving_up why) noexcept {
@@ -315,7 +315,8 @@ void once_call::fail(error why) noexcept {
 void once_call::release() noexcept {
     leave_order();
     once_of(engine_).trial.end(call_);
-    if (std::exchange(has_record_, false)) once_of(engine_).records.give_back(reserved_);
+    if (reserved_) once_of(engine_).records.give_back(*reserved_);
+    reserved_.reset();
 }
 
 void once_call::end(const error* why) noexcept {

@@ -84,9 +84,8 @@ class once_call final : public substitute, public child_request::parent {
     engine& engine_;
     request& whole_;
     const key_route route_;     // of the whole request, before it had this substitute
-    bool has_record_;           // `reserved_` is its record or its mark
     bool is_optional_ = false;  // its record
-    features::once_records::reservation reserved_;
+    std::optional<features::once_records::reservation> reserved_;  // its record or its mark
     once_order::place place_;
     once_attempts attempts_;
     features::once_dialogue& dialogue_ = attempts_.dialogue();

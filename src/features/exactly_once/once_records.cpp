@@ -23,15 +23,15 @@ once_records::reservation once_records::take(std::uint16_t slot) {
     slot_records& all = slots_[slot];
     if (all.prefix.empty()) all.prefix = in_slot(prefix_, slot) + client_ + ':';
     if (all.free.empty()) {
-        all.numbers.push_back(0);
-        // so that give_back() never allocates
-        if (all.free.capacity() < all.numbers.size()) all.free.reserve(2 * all.numbers.size());
-        return {
-            .slot = slot, .index = static_cast<std::uint32_t>(all.numbers.size() - 1), .number = ++all.numbers.back()};
+        all.records.emplace_back();
+        all.free.reserve(all.records.capacity());  // so that give_back() never allocates
+        all.free.push_back(static_cast<std::uint32_t>(all.records.size() - 1));
     }
     const std::uint32_t index = all.free.back();
     all.free.pop_back();
-    return {.slot = slot, .index = index, .number = ++all.numbers[index]};
+    record_use& use = all.records[index];
+    use.users = 1;
+    return {.slot = slot, .index = index, .number = ++use.number};
 }
 
 std::string once_records::name_of(const reservation& r) const {

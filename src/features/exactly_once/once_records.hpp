@@ -1,5 +1,5 @@
-// Which records a client uses for requests that take effect once. A record serves one request at a time. So there are
-// as many for a slot as requests were in progress at the same time, however many there are one after the other.
+// Which records a client uses for requests that take effect once. A record serves one request at a time, and is then
+// reused. So their number depends on how many requests are in progress at the same time, and not on the total.
 #pragma once
 
 #include <cstdint>
@@ -31,17 +31,27 @@ class once_records {
     };
     /// A record for the next request, until give_back(). Throws std::bad_alloc.
     reservation take(std::uint16_t slot);
-    /// Its request has ended. It does not matter whether the outcome is known: the next one has a higher number.
-    void give_back(const reservation& r) noexcept { slots_.find(r.slot)->second.free.push_back(r.index); }
+    /// The record stays reserved until one more give_back(), because a later request is to find this number in it. The
+    /// next user of the record could arrive before that request, on another connection.
+    void keep(const reservation& r) noexcept { ++slots_.find(r.slot)->second.records[r.index].users; }
+    /// Ends a take() or a keep(). The outcome of the request may be unknown: the next one has a higher number.
+    void give_back(const reservation& r) noexcept {
+        slot_records& all = slots_.find(r.slot)->second;
+        if (--all.records[r.index].users == 0) all.free.push_back(r.index);
+    }
 
     /// The key of the record.
     [[nodiscard]] std::string name_of(const reservation& r) const;
 
   private:
+    struct record_use {
+        std::uint64_t number = 0;  // of the last request
+        std::uint32_t users = 0;
+    };
     struct slot_records {
-        std::string prefix;                  // of their names: it takes long to find a tag for a slot
-        std::vector<std::uint64_t> numbers;  // the last one of each record
-        std::vector<std::uint32_t> free;     // with room for all of them
+        std::string prefix;  // of their names: it takes long to find a tag for a slot
+        std::vector<record_use> records;
+        std::vector<std::uint32_t> free;  // with room for all of them
     };
 
     std::string client_;

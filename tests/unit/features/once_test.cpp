@@ -262,6 +262,20 @@ TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
     EXPECT_EQ(next.number, 2U);
 }
 
+TEST(once_records, record_is_not_reused_while_later_requests_name_it) {
+    once_records records{1, "app:"};
+    const auto named = records.take(7);
+    records.keep(named);
+    records.keep(named);
+    for (int users = 3; users > 0; --users) {
+        EXPECT_NE(records.take(7).index, named.index) << users;
+        records.give_back(named);
+    }
+    const auto next = records.take(7);
+    EXPECT_EQ(next.index, named.index);
+    EXPECT_EQ(next.number, 2U);
+}
+
 std::vector<std::vector<std::uint32_t>> grouped(const std::vector<encoded_command>& commands, once_scope which,
                                                 bool one_server = false, key_places places = key_places::by_slot) {
     std::vector<once_member> all;
