@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -25,6 +26,13 @@ class known_scripts {
     /// The server did not know the script of the request at `position`, so it has lost all that were sent until then.
     void lost(std::uint64_t position) noexcept {
         std::erase_if(sent_, [position](const auto& each) { return each.second <= position; });
+    }
+
+    /// The server has answered a request with the whole script with `error`. If it has refused the request without
+    /// reading the script, the next call sends the script again.
+    void failed(std::string_view digest, std::string_view error) noexcept {
+        const auto found = sent_.find(digest);
+        if (found != sent_.end() && may_precede_loading(error)) sent_.erase(found);
     }
 
     /// The multiplexer has closed gaps, so requests may have earlier positions now.
@@ -54,6 +62,14 @@ class known_scripts {
 
   private:
     static constexpr std::size_t most = 500;  // servers that drop old scripts keep this many
+
+    // A running script can return these errors, too. Sending it again then costs only its bytes.
+    static bool may_precede_loading(std::string_view error) noexcept {
+        constexpr auto codes = std::to_array<std::string_view>(
+            {"ASK", "BUSY", "CLUSTERDOWN", "CROSSSLOT", "LOADING", "MASTERDOWN", "MISCONF", "MOVED", "NOAUTH", "NOPERM",
+             "NOREPLICAS", "OOM", "READONLY", "REDIRECT", "TRYAGAIN"});
+        return std::ranges::find(codes, error.substr(0, error.find(' '))) != codes.end();
+    }
 
     // The first line of a script (#!) names its engine and flags. Errors of a running script end with its name.
     static bool does_not_compile(std::string_view error) noexcept {

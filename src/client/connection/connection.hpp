@@ -343,6 +343,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_queued_for_other_node() const noexcept;
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept { writer_.forget_scripts_before(r); }
+    void whole_script_failed(const request& r, std::string_view error) { writer_.whole_script_failed(r, error); }
     [[nodiscard]] bool has_sent_script(std::string_view digest) const noexcept {
         return writer_.has_sent_script(digest);
     }

@@ -287,6 +287,10 @@ class request : public timed,
     [[nodiscard]] std::size_t sent_size() const noexcept {
         return facts_.how == handling::script && !route.attempt.has_sent_script() ? bytes_.size() : whole_size();
     }
+    /// Its last attempt had the text of a script, and not only the digest.
+    [[nodiscard]] bool has_sent_whole_script() const noexcept {
+        return (facts_.how == handling::script || is_wrapped()) && route.attempt.has_sent_script();
+    }
     /// Requires handling::script.
     [[nodiscard]] const detail::shared_script& script() const noexcept { return memory_->script; }
     /// Whether its reply belongs in the buffer of memory(). Not so for a part, whose reply may not be the result.

@@ -39,6 +39,26 @@ TEST(known_scripts, that_are_sent_again_count_from_then_on) {
     EXPECT_TRUE(known.contains("a"));
 }
 
+TEST(known_scripts, are_not_loaded_by_a_request_that_the_server_refuses) {
+    for (const char* error : {"CLUSTERDOWN The cluster is down", "MOVED 1 127.0.0.1:1", "LOADING", "NOPERM no key"}) {
+        known_scripts known;
+        known.add("a", 1);
+        known.add("b", 2);
+        known.failed("b", error);
+        EXPECT_TRUE(known.contains("a")) << error;
+        EXPECT_FALSE(known.contains("b")) << error;
+    }
+}
+
+TEST(known_scripts, are_loaded_although_they_fail_when_they_run) {
+    known_scripts known;
+    known.add("a", 1);
+    for (const char* error : {"ERR user_script:1: no", "BUSYGROUP exists", "ONCEORDER not run", ""}) {
+        known.failed("a", error);
+        EXPECT_TRUE(known.contains("a")) << error;
+    }
+}
+
 TEST(known_scripts, are_forgotten_when_they_are_too_many) {
     known_scripts known;
     for (std::uint64_t i = 0; i < 500; ++i) known.add(std::to_string(i), i);

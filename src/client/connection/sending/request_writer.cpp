@@ -49,6 +49,16 @@ void request_writer::forget_scripts_before(const request& r) noexcept {
     }
 }
 
+// Calls with only the digest may be on their way. A call with the whole script would run before their retries, unless
+// it is wrapped: then the server checks the order.
+void request_writer::whole_script_failed(const request& r, std::string_view error) {
+    if (r.is_wrapped()) {
+        scripts_.failed(r.wrapped()->digest(), error);
+    } else if (r.position + 1 == mux_.next()) {
+        scripts_.failed(r.script().digest(), error);
+    }
+}
+
 std::string_view request_writer::explain_script_error(const request& r, std::string_view error) {
     return scripts_.explain(r.script().digest(), error);
 }
@@ -103,7 +113,7 @@ bool request_writer::withdraw(request& r) noexcept {
     // A connection with one user has one command at a time. For a cached read, the cache expects certain replies.
     if (owner_.has_one_user() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
-    if ((r.facts().how == handling::script || r.is_wrapped()) && r.route.attempt.has_sent_script()) return false;
+    if (r.has_sent_whole_script()) return false;
     // Other requests wait until the transaction has ended.
     if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);

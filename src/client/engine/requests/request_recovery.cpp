@@ -91,6 +91,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     r.move_to(request::place::nowhere);
     if (routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy())) return lost_by_proxy(r, text);
     if (r.is_question()) engine_.note_reply(r.facts().info->id, r.wire.on->node());
+    if (r.has_sent_whole_script()) r.wire.on->whole_script_failed(r, text);
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
         const bool in_order = next == wrapped_command::next_step::in_order;

@@ -1,0 +1,94 @@
+// An exactly-once write fails if the server refuses it and runs a later SET. The client must not cause such a refusal.
+#include <deque>
+#include <string>
+
+#include "scenarios/support/scenario.hpp"
+
+#include <valkeyxx/script.hpp>
+
+namespace valkeyxx::scenarios::once_order_test {
+namespace {
+
+struct the_record_of_a_write {
+    the_record_of_a_write() {
+        call(c, append("k", "0")).value();
+        call(c, get("k")).value();  // Now the question about the eviction policy has its reply, too.
+        only.set_round_trip(100ms);
+    }
+
+    deployment servers{one_server};
+    server& only = servers.primary();
+    async_client c{servers.settings("repeat=exactly_once")};
+};
+
+SCENARIO_FOR(the_record_of_a_write, stays_until_the_next_write_has_checked_it, bool has_name, false, true) {
+    const auto first = start(c, append("k", "a"));
+    pass(90ms);
+    const auto second = has_name ? start(c, append("k", "b").exactly_once("name", 10min)) : start(c, append("k", "b"));
+    const auto without_record = start(c, set("k", "c"));
+    EXPECT_EQ(first.get().value(), 2);
+    only.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, append("{k}other", "x").apart())), "ok");
+    only.connections.release_packets();
+    EXPECT_EQ(second.get().value(), 3);
+    EXPECT_EQ(ending_of(without_record.get()), "ok");
+    EXPECT_EQ(only.value_of("k"), "c");
+}
+
+SCENARIO(the_record_of_a_write, is_reused_although_each_write_names_the_one_before) {
+    std::deque<decltype(start(c, append("k", "a")))> writes;
+    for (int i = 0; i < 200; ++i) {
+        writes.push_back(start(c, append("k", "a")));
+        pass(30ms);  // four are in progress
+    }
+    EXPECT_EQ(writes.back().get().value(), 201);
+    auto& keys = servers.world().keys;
+    const auto records = keys.record("one more") - keys.keys().size();  // they are numbered after the keys
+    EXPECT_EQ(records, 5U);
+}
+
+struct a_refused_script {
+    deployment servers{three_shards};
+    server& owner = servers.primary();
+    async_cluster c{servers.settings("repeat=exactly_once")};
+};
+
+SCENARIO(a_refused_script, is_sent_whole_again) {
+    call(c, get("b")).value();
+    owner.node().reset = true;  // it answers CLUSTERDOWN
+    const auto refused = start(c, append("b", "a"));
+    pass_until("the script is refused", [this] { return owner.count_of("EVAL") == 1; });
+    owner.node().reset = false;
+    pass(round_trip);
+    const auto next = start(c, append("b", "b"));
+    const auto without_record = start(c, set("b", "c"));
+    EXPECT_EQ(refused.get().value(), 1);
+    EXPECT_EQ(next.get().value(), 2);
+    EXPECT_EQ(ending_of(without_record.get()), "ok");
+    EXPECT_EQ(owner.count_of("EVAL"), 2);
+    EXPECT_EQ(owner.count_of("EVALSHA"), 1);
+}
+
+// A simulated server runs each script as an APPEND of its last argument.
+SCENARIO_FOR(a_refused_script, of_the_user_keeps_the_order_of_its_calls, bool is_followed, false, true) {
+    async_cluster plain{servers.settings()};
+    const script appends{"return redis.call('APPEND', KEYS[1], ARGV[1])"};
+    call(plain, get("b")).value();
+    owner.set_round_trip(100ms);
+    owner.node().reset = true;
+    const auto refused = start(plain, appends.call({"b"}, {"1"}));
+    pass_until("the script is refused", [this] { return owner.count_of("EVAL") == 1; });
+    owner.node().reset = false;
+    pass(is_followed ? 40ms : 60ms);  // The refusal arrives after 50 ms.
+    const auto second = start(plain, appends.call({"f"}, {"2"}));
+    pass(20ms);
+    const auto third = start(plain, appends.call({"f"}, {"3"}));
+    for (const auto* each : {&refused, &second, &third}) EXPECT_EQ(ending_of(each->get()), "ok");
+    EXPECT_EQ(owner.value_of("f"), "23");
+    if (!is_followed) {
+        EXPECT_EQ(owner.count_of("EVAL") + owner.count_of("EVALSHA"), 4);  // none has got NOSCRIPT
+    }
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::once_order_test
