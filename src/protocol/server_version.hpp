@@ -29,6 +29,8 @@ class server_version {
     /// The same for a message that the command itself causes, with PUBLISH or by a keyspace notification.
     [[nodiscard]] bool misplaces_messages() const noexcept { return is_before({7, 2, 0}); }
     [[nodiscard]] bool lacks_eval_ro() const noexcept { return is_before({7, 0, 0}); }
+    /// Whether a primary may keep writes paused for ten seconds, although CLUSTER FAILOVER has ended.
+    [[nodiscard]] bool stays_paused_after_failover() const noexcept { return is_before({7, 0, 0}); }
     /// Whether it leaves quotation marks and backslashes unescaped in the lines of MONITOR. Redis has no version 8.1.
     [[nodiscard]] bool omits_monitor_escapes() const noexcept { return is_before({8, 1, 2}) && !is_before({8, 1, 0}); }
 

@@ -29,6 +29,8 @@ query query_of(question what) {
             return of(command_id::dbsize, {"DBSIZE"});
         case question::hello:
             return of(command_id::hello, {"HELLO", "3"});
+        case question::hello_in_resp2:
+            return of(command_id::hello, {"HELLO", "2"});
         case question::info_memory:
             return of(command_id::info, {"INFO", "memory"});
         case question::info_replication:

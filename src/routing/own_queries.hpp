@@ -27,7 +27,8 @@ enum class question : std::uint8_t {
     cluster_nodes,
     cluster_slots,
     dbsize,
-    hello,  ///< for the role, on a connection in RESP3. Every user may run it
+    hello,           ///< for the role, on a connection in RESP3. Every user may run it
+    hello_in_resp2,  ///< for the version
     info_memory,
     info_replication,
     info_server,

@@ -206,6 +206,7 @@ TEST_F(cluster_scatter_failover, flushall_whose_part_was_lost_says_that_it_may_h
 
 TEST_F(cluster_scatter_failover, graceful_failovers_fail_nothing) {
     cluster waiting{settings};
+    settings.protocol = 2;  // This client has to ask whether the server is Redis 6.2, which stays paused.
     async_cluster started{settings};
     waiting.execute(across_slots(mset(pairs())));
     traffic sizes{waiting, started, dbsize()};

@@ -72,6 +72,8 @@ TEST(server_version, decides_what_may_share_a_connection) {
     }
     EXPECT_FALSE(server_version{"7.0.15"}.misplaces_invalidations());
     EXPECT_TRUE(server_version{"7.0.15"}.misplaces_messages());
+    EXPECT_TRUE(server_version{"6.2.6"}.stays_paused_after_failover());
+    EXPECT_FALSE(server_version{"7.0.0"}.stays_paused_after_failover());
     for (const char* const text : {"7.2.0", "10.0.0", "8.1.0-rc1", "", "unstable", "0.0.0", "99999999999"}) {
         EXPECT_FALSE(server_version{text}.misplaces_messages()) << text;
     }

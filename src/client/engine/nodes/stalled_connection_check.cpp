@@ -9,6 +9,8 @@
 #include "client/connection/connection_mark.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
+#include "protocol/server_version.hpp"
+#include "resp/field.hpp"
 #include "routing/nodes/former_primary.hpp"
 #include "topology/node_facts.hpp"
 
@@ -31,6 +33,7 @@ class stalled_connection_check::question final : private timed {
     }
 
     [[nodiscard]] bool finds_dead(const connection& c, io::time_point now) {
+        if (version_of(c).stays_paused_after_failover()) return true;  // MOVED would come after the usual deadlines
         if (const auto from = primary_.dead_from(c.round_trip()); from && now >= *from) return true;
         ask(now, routing::former_primary::patience / 4);
         review_by(primary_.dead_from(c.round_trip()).value_or(now + routing::former_primary::patience / 4));
@@ -63,8 +66,10 @@ class stalled_connection_check::question final : private timed {
         // A PING at least shows whether the node answers.
         asks_for_list_ = !clients.empty() && now >= refused_until_;
         for (subject& s : subjects_) s.was_named = s.was_named || asks_for_list_;
+        asks_for_version_ = std::exchange(wants_version_, false);
+        const auto otherwise = asks_for_version_ ? routing::question::hello_in_resp2 : routing::question::ping;
         auto what = asks_for_list_ ? routing::about_connections(command_id::client_list, clients)
-                                   : routing::on_own_connection(routing::query_of(routing::question::ping));
+                                   : routing::on_own_connection(routing::query_of(otherwise));
         asked_at_ = now;
         is_answered_ = false;
         query_.ask(std::move(what), now + settings_.connect_timeout);
@@ -87,6 +92,7 @@ class stalled_connection_check::question final : private timed {
         bool was_named = false;                               // in a CLIENT LIST
         std::optional<std::chrono::seconds> connected_for{};  // at the last question; nullopt: it has come later
         std::optional<topology::client_work> work{};          // as last reported
+        std::optional<protocol::server_version> server{};     // nullopt: version_of() has not needed it
 
         [[nodiscard]] bool still_silent() const noexcept {
             const auto c = on.open();
@@ -104,6 +110,15 @@ class stalled_connection_check::question final : private timed {
             return c && c->oldest() == oldest;
         }
     };
+
+    // A handshake in RESP2 does not tell it. One question then asks for it, and until its answer it is unknown.
+    [[nodiscard]] protocol::server_version version_of(const connection& c) {
+        const auto found = std::ranges::find_if(subjects_, [&c](const subject& s) { return s.on.is(c); });
+        if (settings_.protocol != 2 || found == subjects_.end()) return c.server();
+        if (found->server) return *found->server;
+        wants_version_ = true;
+        return found->server.emplace();
+    }
 
     void review_by(io::time_point latest) {
         if (!scheduled() || latest < due()) engine_.timers().add(*this, latest);
@@ -132,6 +147,7 @@ class stalled_connection_check::question final : private timed {
         const bool is_busy = outcome == routing::query_outcome::busy;
         if (routing::is_declined(outcome) && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
         for (subject& s : subjects_) {
+            if (asks_for_version_ && reply) s.server.emplace(resp::field(*reply, "version").text());
             if (!s.connected_for || !s.still_silent()) continue;
             const auto c = s.on.open();
             c->answered(!is_answered_ ? answer::none
@@ -165,6 +181,8 @@ class stalled_connection_check::question final : private timed {
     io::time_point asked_at_{};
     io::time_point refused_until_{};
     bool asks_for_list_ = false;
+    bool wants_version_ = false;
+    bool asks_for_version_ = false;
     bool is_answered_ = true;
     bool is_reviewing_ = false;
 };
