@@ -197,6 +197,7 @@ TEST_P(one_host, keeps_its_lanes) {
 }
 
 TEST_P(one_host, with_lanes_has_a_topology_and_a_cache_before_the_first_lane_is_used) {
+    SKIP_WITHOUT("client-side caching");
     async_client c{url("&lanes=2&cache=yes&protocol=3")};
     ASSERT_GE(key_slot("a"), slot_count / 2);
     EXPECT_EQ(result_of(c, get("a").cached(1min)).value(), std::nullopt);

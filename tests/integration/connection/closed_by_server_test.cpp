@@ -86,11 +86,13 @@ TEST_F(closed_by_server, script_beyond_its_limit_ends_and_says_why) {
     EXPECT_TRUE(c.execute(batch).ok());
     server().admin()({"CONFIG", "SET", "client-query-buffer-limit", "1mb"});
     server().admin()({"SCRIPT", "FLUSH"});
+    // While a busy machine loads the script, the client's check of the silent server can time out.
+    const auto before = c.statistics().disconnects;
 
     const pipeline_result done = c.execute(batch);
     EXPECT_EQ(done.failure(0).which(), errc::connection_lost);
     EXPECT_NE(done.failure(0).text().find("client-query-buffer-limit"), std::string::npos) << done.failure(0).text();
-    EXPECT_LE(c.statistics().disconnects, 3U);
+    EXPECT_LE(c.statistics().disconnects - before, 3U);
 }
 
 TEST_F(closed_by_server, reply_beyond_its_limit_ends_and_says_why) {

@@ -9,6 +9,7 @@
 
 #include "integration/exactly_once/store_load.hpp"
 #include "support/environment.hpp"
+#include "support/features.hpp"
 
 #include <valkeyxx/testing/deployment.hpp>
 #include <valkeyxx/valkeyxx.hpp>
@@ -88,7 +89,12 @@ findings run_rounds(deployment& servers, bool confirms, std::uint64_t rounds) {
 // Writes in sessions and those with little time may fail.
 void expect_linearizable(deployment& servers) {
     const std::uint64_t rounds = number_from_environment("VALKEYXX_FAILOVER_ROUNDS", 5);
-    const findings found = run_rounds(servers, true, rounds);
+    findings found = run_rounds(servers, true, rounds);
+    if (!server_has("exactly-once transactions")) {
+        std::erase_if(found.failures, [](const std::string& why) {
+            return why.find("exactly-once transactions need") != std::string::npos;
+        });
+    }
     EXPECT_FALSE(found.violation) << found.violation.value_or("");
     EXPECT_LE(found.failures.size(), found.operations / 20 + 4 * rounds) << ::testing::PrintToString(found.failures);
 }

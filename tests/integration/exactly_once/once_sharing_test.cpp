@@ -13,6 +13,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/replicas/replication_world.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "testing/proxy/fault_proxy.hpp"
 #include "testing/servers/server.hpp"
@@ -176,6 +177,7 @@ TEST_F(once_sharing, each_write_counts_once_if_the_reply_is_lost) {
 }
 
 TEST_F(once_sharing, write_that_is_cancelled_before_or_between_attempts_does_not_run) {
+    SKIP_WITHOUT("NOREPLICAS in scripts");
     settings.max_retries = 1000;
     const auto c = connected();
     ask({"CONFIG", "SET", "min-replicas-to-write", "5"});
