@@ -10,6 +10,7 @@
 #include "integration/testing/deployments.hpp"
 #include "support/features.hpp"
 #include "support/sample_types.hpp"
+#include "support/sanitizer.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
@@ -31,7 +32,7 @@ struct first_transactions : ::testing::TestWithParam<std::tuple<std::string, std
         async_client c{loop, settings};
 
         // Each call pushes to one of three lists, whose length shows its place.
-        constexpr std::size_t calls = 1200;
+        constexpr std::size_t calls = sanitized ? 300 : 1200;
         std::vector<std::string> lengths(calls);
         std::size_t open = calls;
         for (std::size_t i = 0; i < calls; ++i) {
