@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <filesystem>
 #include <sstream>
 #include <stdexcept>
 #include <string>
@@ -70,6 +71,8 @@ class cluster_reads_fault : public ::testing::Test {
             }
         }
         plant(nodes(), keys, 2);
+        // A replica that restarts from an older snapshot would repeat the FLUSHALL, and lack the keys for a moment.
+        for (int i = 0; i < nodes().size(); ++i) std::filesystem::remove(nodes().node(i).folder() + "/dump.rdb");
         settings.command_timeout = stretched(10s);  // an election may take its time
         settings.reads = read_from::prefer_replica;
         settings.refresh_every = 500ms;  // nobody announces that a replica is back; by itself the client looks each 5 s
