@@ -206,20 +206,26 @@ TEST_F(cluster_scatter_failover, flushall_whose_part_was_lost_says_that_it_may_h
 
 TEST_F(cluster_scatter_failover, graceful_failovers_fail_nothing) {
     cluster waiting{settings};
-    settings.protocol = 2;  // This client has to ask whether the server is Redis 6.2, which stays paused.
     async_cluster started{settings};
+    settings.protocol = 2;  // These clients have to ask whether the server is Redis 6.2, which stays paused.
+    cluster waiting_in_resp2{settings};
+    async_cluster started_in_resp2{settings};
     waiting.execute(across_slots(mset(pairs())));
     traffic sizes{waiting, started, dbsize()};
     traffic writes{waiting, started, across_slots(mset(pairs()))};
     traffic reads{waiting, started, across_slots(mget(names()))};
+    traffic in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mset(pairs()))};
     for (int shard = 0; shard < 3; ++shard) {
         writes.await_more(20);
+        in_resp2.await_more(20);
         nodes().failover(shard);
     }
     writes.await_more(50);
+    in_resp2.await_more(50);
     for (auto* each : {&sizes.by_waiting, &sizes.by_loop}) EXPECT_EQ(each->messages(), none);
     for (auto* each : {&writes.by_waiting, &writes.by_loop}) EXPECT_EQ(each->messages(), none);
     for (auto* each : {&reads.by_waiting, &reads.by_loop}) EXPECT_EQ(each->messages(), none);
+    for (auto* each : {&in_resp2.by_waiting, &in_resp2.by_loop}) EXPECT_EQ(each->messages(), none);
 }
 
 TEST_F(cluster_scatter_failover, flushall_after_a_failover_reaches_the_new_primary) {
