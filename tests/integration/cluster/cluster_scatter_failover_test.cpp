@@ -214,18 +214,22 @@ TEST_F(cluster_scatter_failover, graceful_failovers_fail_nothing) {
     traffic sizes{waiting, started, dbsize()};
     traffic writes{waiting, started, across_slots(mset(pairs()))};
     traffic reads{waiting, started, across_slots(mget(names()))};
-    traffic in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mset(pairs()))};
+    traffic sizes_in_resp2{waiting_in_resp2, started_in_resp2, dbsize()};
+    traffic writes_in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mset(pairs()))};
+    traffic reads_in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mget(names()))};
     for (int shard = 0; shard < 3; ++shard) {
         writes.await_more(20);
-        in_resp2.await_more(20);
+        writes_in_resp2.await_more(20);
         nodes().failover(shard);
     }
     writes.await_more(50);
-    in_resp2.await_more(50);
-    for (auto* each : {&sizes.by_waiting, &sizes.by_loop}) EXPECT_EQ(each->messages(), none);
-    for (auto* each : {&writes.by_waiting, &writes.by_loop}) EXPECT_EQ(each->messages(), none);
-    for (auto* each : {&reads.by_waiting, &reads.by_loop}) EXPECT_EQ(each->messages(), none);
-    for (auto* each : {&in_resp2.by_waiting, &in_resp2.by_loop}) EXPECT_EQ(each->messages(), none);
+    writes_in_resp2.await_more(50);
+    const auto expect_no_failure = [](auto& of) {
+        for (auto* each : {&of.by_waiting, &of.by_loop}) EXPECT_EQ(each->messages(), none);
+    };
+    for (auto* each : {&sizes, &sizes_in_resp2}) expect_no_failure(*each);
+    for (auto* each : {&writes, &writes_in_resp2}) expect_no_failure(*each);
+    for (auto* each : {&reads, &reads_in_resp2}) expect_no_failure(*each);
 }
 
 TEST_F(cluster_scatter_failover, flushall_after_a_failover_reaches_the_new_primary) {
