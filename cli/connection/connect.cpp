@@ -15,6 +15,12 @@ config for_first_contact(config settings) {
     return settings;
 }
 
+// Whether a client with these settings keeps a command while its server cannot be reached.
+bool waits_for_server(const config& settings) {
+    return (settings.retries & retry_on::connection) != retry_on::nothing && settings.max_retries > 0 &&
+           settings.when_down == down_policy::wait;
+}
+
 // A server without TLS does not answer the handshake. The library says so only after the connect timeout.
 error with_tls_advice(const error& why, const config& settings) {
     if (!settings.tls.enabled || !why.text().starts_with("no connection within the deadline")) return why;
@@ -58,7 +64,7 @@ any_client::any_client(config settings, std::optional<time_limit> limit)
 const named_node* any_client::named(const time_limit& limit, const std::string& command) {
     if (unasked_) {
         try {
-            named_ = first_contact(*unasked_, limit, (settings_.retries & retry_on::connection) != retry_on::nothing);
+            named_ = first_contact(*unasked_, limit, waits_for_server(settings_));
         } catch (const exception& failure) {
             const error why =
                 with_tls_advice(failure.error(), settings_).with(command, unasked_->address().text(), 0, executed::no);

@@ -68,5 +68,20 @@ TEST(cli_single_server, has_errors_that_speak_of_no_cluster) {
     }
 }
 
+// A program that waited for its timeout would exceed the time limit of the test.
+TEST(cli_single_server, is_not_waited_for_if_the_url_turns_waiting_off) {
+    valkey_server stopped;
+    stopped.wait();
+    stopped.kill9();
+    for (const auto* option : {"retry_on=nothing", "max_retries=0", "when_down=fail"}) {
+        const auto url = url_of(stopped.port()) + "?command_timeout=3600s&" + option;
+        for (const arguments& words : subcommands()) {
+            const auto run = cli(words, stdout_is::pipe, {"VALKEY_URL=" + url});
+            EXPECT_EQ(run.exit_code, 1) << option << ' ' << run;
+            EXPECT_NE(run.err.find("Connection refused"), std::string::npos) << option << ' ' << run;
+        }
+    }
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::cli_single_server_test
