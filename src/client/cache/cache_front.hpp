@@ -85,7 +85,7 @@ class cache_front final : public cache_events {
     [[nodiscard]] bool has_order(const request& r) const noexcept;
     void check_shared_cache(const shard_map& topology);
     bool overwrite(const request& r) noexcept;
-    bool overwrite_by_words(const command_facts& facts, std::string_view bytes);
+    bool overwrite_by_words(const command_facts& facts, std::string_view bytes, std::string_view script = {});
 
     engine& engine_;
     joined_reads joined_;

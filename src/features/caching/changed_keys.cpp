@@ -4,6 +4,7 @@
 
 #include "command_core/keys.hpp"
 #include "command_core/library_calls.hpp"
+#include "command_core/table.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::features {
@@ -20,7 +21,13 @@ listed_command with_written_keys(listed_command command) noexcept {
 
 // Servers send no invalidation for it.
 bool mentions_swapdb(std::string_view script) noexcept {
-    return script.find("SWAPDB") != std::string_view::npos || script.find("swapdb") != std::string_view::npos;
+    constexpr std::string_view name = "SWAPDB";
+    for (const char second : {'W', 'w'}) {  // its rarest letter
+        for (auto at = script.find(second, 1); at != std::string_view::npos; at = script.find(second, at + 1)) {
+            if (same_word(script.substr(at - 1, name.size()), name)) return true;
+        }
+    }
+    return false;
 }
 
 void add_changes(const listed_command& command, std::span<const std::string_view> words, changed_keys& to) {
@@ -36,7 +43,8 @@ void add_changes(const listed_command& command, std::span<const std::string_view
 
 }  // namespace
 
-changed_keys changes_of(const command_facts& facts, std::string_view request, bool one_server) {
+changed_keys changes_of(const command_facts& facts, std::string_view request, bool one_server,
+                        std::string_view script) {
     changed_keys changed;
     if (facts.how == handling::transaction) {
         for (const std::string_view queued : routing::queued_in(request)) {
@@ -47,6 +55,7 @@ changed_keys changes_of(const command_facts& facts, std::string_view request, bo
         }
     } else {
         add_changes(*facts.info, routing::words_of(request), changed);
+        if (is_users_script(*facts.info) && mentions_swapdb(script)) changed.all = true;
         if (facts.info->id == command_id::raw) changed.slot = facts.slot;  // its first argument is probably its key
     }
     // In a cluster, a request with keys stays in their slot, and a script without keys has none.

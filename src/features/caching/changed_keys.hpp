@@ -19,6 +19,8 @@ struct changed_keys {
 
 /// @param request     a command or a transaction
 /// @param one_server  the server has no cluster mode
-[[nodiscard]] changed_keys changes_of(const command_facts& facts, std::string_view request, bool one_server);
+/// @param script      the text of a script that the request names only by its digest
+[[nodiscard]] changed_keys changes_of(const command_facts& facts, std::string_view request, bool one_server,
+                                      std::string_view script = {});
 
 }  // namespace valkeyxx::features

@@ -2,7 +2,9 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "integration/fixtures/clients/cache_world.hpp"
@@ -153,6 +155,30 @@ TEST(shared_cache, forgets_what_scripts_with_a_target_change) {
     expect_new("by slot", on_slot(key_slot("by slot")));
     expect_new("by node", on(endpoint{"127.0.0.1", server().port()}));
     expect_new("by default", on_default_node());
+}
+
+// Servers send no invalidation for SWAPDB.
+TEST(cache_control, replies_do_not_outlive_a_script_that_swaps_databases) {
+    SKIP_WITHOUT("client-side caching");
+    client db{caching()};
+    const script swap{"redis.call('SwapDB', 0, 1) return 1"};
+    const auto expect_gone = [&](const std::string& key, const auto&... call) {
+        db.execute(set(key, "old"));
+        settle(db, key);
+        std::ignore = db.execute(call...);
+        EXPECT_EQ(read_cached(db, key), std::nullopt) << key;
+        server().admin()({"FLUSHALL"});
+    };
+    expect_gone("first call", swap.call({"other"}, {}));
+    expect_gone("later call", swap.call({"other"}, {}));
+    expect_gone("with a target", swap.call({"other"}, {}), on_default_node());
+    expect_gone("exactly once", swap.call({"other"}, {}).exactly_once());
+    pipeline piped;
+    piped.add(swap.call({"other"}, {}));
+    expect_gone("in a pipeline", piped);
+    transaction queued;
+    queued.add(swap.call({"other"}, {}));
+    expect_gone("in a transaction", queued);
 }
 
 // The node reports no changes, so only the client's own writes remove a reply.

@@ -39,5 +39,15 @@ TEST(a_write, by_a_users_script_may_change_other_keys) {
     EXPECT_EQ(changed_by(for_pattern(raw("EVAL", "return 1", 1, "a"))), "a");
 }
 
+TEST(a_write, by_a_script_that_mentions_swapdb_changes_all) {
+    const auto call = raw("EVALSHA", std::string(40, 'a'), 0);
+    const auto changes_all = [&](const char* text) {
+        return changes_of(call.encoded().facts(), call.encoded().bytes(), true, text).all;
+    };
+    for (const char* text : {"SWAPDB", "swapdb", "w W SwapDB", "sWAPdb', 0, 1)"})
+        EXPECT_TRUE(changes_all(text)) << text;
+    for (const char* text : {"", "w", "wapdb", "swapd", "swap db"}) EXPECT_FALSE(changes_all(text)) << text;
+}
+
 }  // namespace
 }  // namespace valkeyxx::features::changed_keys_test
