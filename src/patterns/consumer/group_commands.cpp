@@ -335,7 +335,7 @@ command<entry_problems> group_commands::leave() const {
 
 command<lag_reply> group_commands::lag() const {
     static const base::immortal<script> code{std::string{shared_lua} + lag_lua};
-    return call(*code, {}).repeatable().as<lag_reply>();
+    return call(*code, {}).repeatable().confirmed_by(0).as<lag_reply>();  // it only reads
 }
 
 command<std::int64_t> group_commands::count_dead() const {

@@ -291,6 +291,15 @@ TEST_P(consuming, lag_counts_entries_and_tells_the_age_of_the_oldest) {
     EXPECT_EQ(std::chrono::round<std::chrono::hours>(lag().oldest), 24h);
 }
 
+TEST(consumer_lag, needs_no_replica_although_writes_are_confirmed) {
+    valkey_server alone;
+    alone.wait();
+    alone.admin()({"XADD", "jobs", "*", "n", "1"});
+    client confirming{"valkey://127.0.0.1:" + std::to_string(alone.port()) + "?confirmed_by=1"};
+    group_consumer asking{confirming, "jobs", "g", consumer_options{.timeout = 10s}};
+    EXPECT_EQ(asking.lag().at(0).waiting, 1);
+}
+
 TEST_P(consuming, ends_with_an_error_that_lasts) {
     db.execute(set("text", "no stream"));
     running_consumer wrong{*this, options, succeed, {"jobs", "text"}};
