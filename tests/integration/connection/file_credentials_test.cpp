@@ -1,6 +1,7 @@
 // Credentials from files: which contents are accepted, and how clients follow changes.
 #include <gtest/gtest.h>
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -101,6 +102,20 @@ TEST_F(credential_files, may_be_a_pipe_that_is_read_once) {
     EXPECT_TRUE(file_credentials({.password_file = path}));
     EXPECT_TRUE(file_credentials({.password_file = path})) << "the pipe is empty now";
     ::close(ends[0]);
+}
+
+TEST_F(credential_files, from_a_named_pipe_stay_with_the_source_that_has_read_them) {
+    std::vector<int> readers;  // a pipe keeps its data only while it is open
+    for (const char* name : {"u", "p"}) {
+        ASSERT_EQ(::mkfifo(folder.file(name).c_str(), 0600), 0);
+        readers.push_back(::open(folder.file(name).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+        ASSERT_GE(readers.back(), 0);
+    }
+    const config earlier = reading({.password_file = write("p", "hush"), .username_file = write("u", "ada")});
+    const config later = reading({.password_file = write("p", "shush"), .username_file = write("u", "bob")});
+    for (const int reader : readers) ::close(reader);
+    EXPECT_EQ(client{earlier}.execute(acl_whoami()), "ada");
+    EXPECT_EQ(client{later}.execute(acl_whoami()), "bob");
 }
 
 TEST_F(credential_files, that_cannot_be_used_are_named_with_the_reason) {
