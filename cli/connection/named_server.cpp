@@ -9,6 +9,22 @@
 
 namespace valkeyxx::cli {
 
+namespace {
+
+// Outside of a cluster.
+standing ask_role_without_hello(node_link& link, const time_limit& limit) {
+    const auto info = link.run(raw("INFO", "replication").within(limit.left()));
+    std::string role{info ? info_field(info->text(), "role") : ""};
+    if (role.empty()) {
+        const auto told = link.run(raw("ROLE").within(limit.left()));
+        if (!told || told->size() == 0) return standing::unknown;
+        role = told->view()[0].text();
+    }
+    return role == "slave" ? standing::replica : standing::primary;
+}
+
+}  // namespace
+
 bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit) {
     std::vector<std::string_view> asked{"COMMAND", "GETKEYS"};
     asked.insert(asked.end(), words.begin(), words.end());
@@ -83,7 +99,8 @@ standing named_server::ask_role() try {
     if (node && node->has_slots) return standing::primary;
     const auto hello = ask_hello(link(), limit);
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
-    if (!node) return hello && !settings_.cluster ? standing::primary : standing::unknown;
+    if (!settings_.cluster) return hello ? standing::primary : ask_role_without_hello(link(), limit);
+    if (!node) return standing::unknown;
     if (node->id.empty()) return ask_own_standing(link(), settings_, limit);
     return node->listed ? standing::replica : standing::without_slots;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used

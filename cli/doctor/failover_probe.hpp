@@ -7,7 +7,7 @@
 
 namespace valkeyxx::cli::health {
 
-/// Fills `refused_to_sentinels`, and the ID of a sentinel. What the node does not tell counts as accepted.
+/// Fills `refused_to_sentinels`, and the ID of a sentinel. Notes in `unanswered` if their rights stay unknown.
 void probe_failover(examined_node& node, const config& settings, std::chrono::milliseconds limit);
 
 }  // namespace valkeyxx::cli::health

@@ -158,9 +158,13 @@ class command_runner::state {
     // Empty if the command reaches only what the user has named.
     std::string nodes_beyond_named(const call& c, const target& group) {
         if (!has_several(group)) {
-            const bool moves = home() != nullptr && home_->role() == standing::replica;
-            return moves ? "the primary of " + home_->name().address.text() : "";
+            if (home() == nullptr || home_->role() == standing::primary) return "";
+            return "the primary of " + home_->name().address.text() +
+                   (home_->role() == standing::unknown ? ", if that is a replica" : "");
         }
+        // Outside of a cluster, only an option sends a command to the replicas.
+        const bool with_replicas =
+            group.to() != target::where::all_primaries && (servers_.settings().cluster || choices_.to);
         client& nodes = servers_.get(c.limit);
         nodes.execute(topology_refresh());
         const auto known = nodes.topology();
@@ -168,7 +172,7 @@ class command_runner::state {
         const auto add = [&all](const node_info& node) { all += (all.empty() ? "" : ", ") + node.address.text(); };
         for (const shard_info& shard : known->shards()) {
             if (group.to() != target::where::all_replicas) add(shard.primary);
-            if (group.to() != target::where::all_primaries) std::ranges::for_each(shard.replicas, add);
+            if (with_replicas) std::ranges::for_each(shard.replicas, add);
         }
         return choices_.named && all == choices_.named->address.text() ? "" : all;
     }

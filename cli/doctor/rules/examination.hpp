@@ -74,6 +74,8 @@ struct shell_login {
 
 /// What cannot be checked without INFO.
 inline constexpr const char* subject_of_info = "memory, saves, clients and replication";
+/// What cannot be checked without CLIENT LIST and ACL DRYRUN.
+inline constexpr const char* subject_of_sentinel_rights = "the rights of sentinels";
 
 inline double key_count(const fields& info) {
     double keys = 0;

@@ -137,6 +137,8 @@ void judge_voters(const shard_case& at) {
 void judge_refusals(const shard_case& at) {
     constexpr auto what = promise_problem::no_failover;
     for (const examined_node* node : at.plan.nodes) {
+        if (const auto why = node->unanswered.find(subject_of_sentinel_rights); why != node->unanswered.end())
+            at.not_checked(why->first, node->name(), why->second, at.outlook.stop);
         for (const refused_command& refused : node->refused_to_sentinels) {
             if (refused.user.empty()) {  // sentinels do not show whether they know its new name
                 at.not_checked("the failover", node->name(), refusal_phrase(refused), at.outlook.stop);

@@ -31,13 +31,12 @@ std::string rule_for_records(const promise& made) {
     return rule + "*";
 }
 
-// The order of the rules is not known here, so this is true only if it does not matter.
+}  // namespace
+
 bool allows_everything(const std::set<std::string>& rules) {
     return rules.contains("+@all") && rules.contains("~*") &&
            std::ranges::none_of(rules, [](const std::string& rule) { return rule.starts_with('-'); });
 }
-
-}  // namespace
 
 std::vector<question> rights_questions(const promise& made) {
     auto all = commands_of(made);

@@ -14,4 +14,7 @@ std::vector<question> rights_questions(const promise& made);
 /// @param node     its ACL LIST counts if it does not answer them
 writer_rights read_rights(const promise& made, std::span<const result<value>> replies, const examined_node& node);
 
+/// The order of a user's ACL rules is not known here, so this is true only if it does not matter.
+bool allows_everything(const std::set<std::string>& rules);
+
 }  // namespace valkeyxx::cli::health

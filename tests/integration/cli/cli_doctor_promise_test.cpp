@@ -247,6 +247,28 @@ TEST(cli_doctor_promise, mends_the_rights_of_sentinels) {
     await_promise(got.url, keeps_writing);
 }
 
+TEST(cli_doctor_promise, cannot_rule_out_a_stop_if_it_may_not_check_the_rights_of_sentinels) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    sentinel_set set{{.sentinels = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    for (const int i : {0, 1, 2}) {
+        for (const char* user : {"doc", "app"})
+            set.server(i).admin()({"ACL", "SETUSER", user, "on", ">pw", "~*", "+@all"});
+    }
+    const std::string url = "valkey+sentinel://doc:pw@" + set.sentinel(0).address() + "/" + set.name() + store;
+    const arguments options{"--writer", "app", "--require", "no-stop"};
+    auto replica = set.server(1).admin();
+    replica({"ACL", "SETUSER", "doc", "-acl|dryrun"});
+    await_promise(url, keeps_writing, options);  // ACL LIST shows that they have all rights
+    replica({"ACL", "SETUSER", "default", "-slaveof"});
+    for (const char* hidden : {"-acl|dryrun", "-client|list"}) {
+        replica({"ACL", "SETUSER", "doc", "+@all", hidden});
+        const auto got = await_promise(url, "no yes unknown ?", options);
+        EXPECT_EQ(got.run.exit_code, 4) << hidden;
+        EXPECT_TRUE(mentions(got.all.at("not_checked").dump(), "the rights of sentinels")) << hidden;
+    }
+}
+
 TEST(cli_doctor_promise, sees_a_replica_that_is_down_and_then_has_never_synchronized) {
     SKIP_WITHOUT("ACL DRYRUN");  // the user will no longer have all rights
     sentinel_set set{{.replicas = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};

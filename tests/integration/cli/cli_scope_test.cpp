@@ -9,6 +9,7 @@
 #include "integration/fixtures/processes/terminal_program.hpp"
 #include "support/features.hpp"
 #include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::testing::cli_scope_test {
 
@@ -89,6 +90,47 @@ TEST(cli_scope, a_cluster_is_emptied_only_from_a_primary_with_slots_and_the_prom
     }
     user.await("OK");
     EXPECT_EQ(other({"DBSIZE"}), "0");
+}
+
+// What the prompt prints after the line, up to `end`.
+std::string shown_at_prompt(arguments options, const std::string& line, const std::string& end) {
+    options.insert(options.begin(), {VALKEYXX_CLI, "--deadline", "60s"});
+    terminal_program user{options};
+    user.await("> ");
+    user.type(line + "\r");
+    return user.await(end);
+}
+
+TEST(cli_scope, outside_of_a_cluster_the_question_names_replicas_only_if_an_option_selects_them) {
+    sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = std::chrono::minutes{3}}};
+    set.wait();
+    const std::string replica = set.server(1).address();
+    const std::string listed = url_of(set.server(0).port()) + "?replicas=" + replica;
+    for (const auto& [line, reply] : {std::pair{"ACL DELUSER former", "(integer) 0"}, {"SCRIPT FLUSH", "OK"}}) {
+        const auto asked = shown_at_prompt({"--url", set.url()}, line, "(yes/no)");
+        EXPECT_TRUE(mentions(asked, "would reach " + set.server(0).address()));
+        EXPECT_FALSE(mentions(asked, replica)) << asked;
+        EXPECT_FALSE(mentions(shown_at_prompt({"--url", listed}, line, reply), "would reach"));
+        EXPECT_TRUE(mentions(shown_at_prompt({"--url", listed, "--all-nodes"}, line, "(yes/no)"), replica));
+    }
+}
+
+TEST(cli_scope, without_hello_the_prompt_asks_unless_the_server_is_known_as_a_primary) {
+    valkey_server primary{{.extra = {"--rename-command", "HELLO", "hidden"}}};
+    valkey_server replica{{.extra = {"--rename-command", "HELLO", "hidden"}}};
+    const auto flush = [](const valkey_server& node, const std::string& right, const std::string& end) {
+        node.admin()({"ACL", "SETUSER", "app", "on", ">pw", "~*", "+@all", "-info", "-role", right});
+        return shown_at_prompt({"--url", "valkey://app:pw@" + node.address()}, "FLUSHALL", end);
+    };
+    primary.wait();
+    replica.wait();
+    replica.admin()({"REPLICAOF", "127.0.0.1", std::to_string(primary.port())});
+    poll_until("the link", [&] { return replica.replication().is_linked; });
+    for (const char* right : {"+info", "+role"}) {
+        EXPECT_FALSE(mentions(flush(primary, right, "OK"), "would reach")) << right;
+        EXPECT_FALSE(mentions(flush(replica, right, "(yes/no)"), "if that is a replica")) << right;
+    }
+    EXPECT_TRUE(mentions(flush(replica, "+ping", "(yes/no)"), replica.address() + ", if that is a replica"));
 }
 
 struct reversible {
