@@ -2,6 +2,7 @@
 #include <set>
 
 #include "integration/patterns/running_consumer.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing::consumer_test {
 namespace {
