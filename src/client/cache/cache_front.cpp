@@ -137,7 +137,8 @@ void cache_front::ended(request& r, const error* why) noexcept {
 bool cache_front::overwrite(const request& r) noexcept try {
     if (!r.wants(demand::for_group)) {
         const bool has_script = r.memory() != nullptr && r.memory()->script;
-        return has_script ? overwrite_by_words(r.facts(), r.bytes(), r.memory()->script.text()) : overwrite(r.facts(), r.bytes());
+        return has_script ? overwrite_by_words(r.facts(), r.bytes(), r.memory()->script.text())
+                          : overwrite(r.facts(), r.bytes());
     }
     for (std::size_t nth = 0; !r.grouped(nth).empty(); ++nth) {
         overwrite_by_words({.info = &entry_of(routing::words_of(r.grouped(nth)))}, r.grouped(nth));
@@ -162,7 +163,8 @@ bool cache_front::overwrite(const command_facts& facts, std::string_view bytes) 
     return false;
 }
 
-[[gnu::noinline]] bool cache_front::overwrite_by_words(const command_facts& facts, std::string_view bytes, std::string_view script) {
+[[gnu::noinline]] bool cache_front::overwrite_by_words(const command_facts& facts, std::string_view bytes,
+                                                       std::string_view script) {
     reply_cache& cache = *engine_.cache();
     if (facts.route == key_route::slot && !engine_.one_shard() && !cache.knows(facts.slot)) return false;
     const features::changed_keys changed = features::changes_of(facts, bytes, engine_.one_shard(), script);
