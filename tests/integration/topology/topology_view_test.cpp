@@ -75,14 +75,14 @@ class topology_view : public ::testing::Test {
         for (const auto& known : client.nodes()) client.execute(raw("PING"), on(known), asio::use_future).get();
         poll_until("the node to be asked", [&, goal = node.asked() + times] { return node.asked() >= goal; });
     }
-    /// There was one refresh to connect, and one more. Of a node that is slow another one is asked, too, and if that
-    /// is the one that has told the first topology, somebody else must confirm what it says now.
+    /// There was one refresh to connect, and one more. If `b` is slow, that one asks `a` too. Since `a` has told the
+    /// first topology, a third refresh must then confirm its answer. A slow node may not have counted its question.
     void expect_asked_once_more(std::uint64_t refreshes) const {
         const auto questions = static_cast<std::uint64_t>(a.asked() + b.asked());
         EXPECT_GE(questions, refreshes);
         EXPECT_LT(questions, 2 * refreshes);  // at first there is but one to ask
         EXPECT_GE(refreshes, 2U);
-        EXPECT_LE(refreshes, questions == refreshes ? 2U : 3U);
+        EXPECT_LE(refreshes, a.asked() == 1 ? 2U : 3U);
     }
     bool nobody_but(const fake_node& node) const {
         const auto all = seen->owners();
