@@ -47,8 +47,10 @@ void load::finish() {
             return std::all_of(users_.begin(), users_.end(), [](const auto& each) { return each->has_recovered(); });
         },
         std::chrono::seconds{30});
-    for (const auto& each : users_) each->stop();
-    check();
+    for (const auto& each : users_) {
+        each->stop();
+        check();  // at once: the last checks of the other users could each wait until their time limit, too
+    }
 }
 
 }  // namespace valkeyxx::chaos
