@@ -299,27 +299,29 @@ TEST_F(topology_view, many_threads_that_are_sent_on_ask_once) {
     a.list_slots({slots_of(0, 16383, {a.here()})});
     b.list_slots({slots_of(0, 16383, {b.here()})});
     b.know("ok", 2);
-    c.refresh_interval = 100ms;
+    c.refresh_interval = stretched(100ms);
     c.suspect_after = 60s;  // that would be another reason to ask
     cluster client{c};
-    client.execute(get("k"));
-    a.list_slots({slots_of(0, 16383, {b.here()})});
-    a.know("ok", 2);
-    a.send_on_to("127.0.0.1:" + std::to_string(b.port()));
     std::atomic<int> failures{0};
     {
-        std::latch all_there{40};
+        std::latch all_there{41};
         std::vector<std::jthread> pool;
         for (int thread = 0; thread < 40; ++thread) {
             pool.emplace_back([&, thread] {
                 all_there.arrive_and_wait();
                 const stopwatch watch;
-                for (int i = 0; watch.elapsed() < 400ms; ++i) {
+                for (int i = 0; watch.elapsed() < stretched(400ms); ++i) {
                     const auto r = client.try_execute(get("k" + std::to_string(thread) + ":" + std::to_string(i % 25)));
                     if (!r || *r != std::to_string(b.port())) ++failures;
                 }
             });
         }
+        // Only now: starting the threads must not use up the interval before the second refresh.
+        EXPECT_TRUE(client.try_execute(get("k")));
+        a.list_slots({slots_of(0, 16383, {b.here()})});
+        a.know("ok", 2);
+        a.send_on_to("127.0.0.1:" + std::to_string(b.port()));
+        all_there.count_down();
     }
     EXPECT_EQ(failures, 0);
     EXPECT_GE(client.statistics().moved, 10U);  // a thread that is late finds the new topology
