@@ -5,6 +5,7 @@
 #include <chrono>
 #include <iostream>
 #include <mutex>
+#include <stop_token>
 #include <string>
 #include <thread>
 #include <vector>
@@ -186,9 +187,8 @@ TEST_F(cluster_failover, silent_primary_lets_commands_end_at_their_deadline_and_
     client.execute(set(free, "0").within(stretched(20s)));
     victim.pause();
     account others;
-    std::atomic<bool> over{false};
-    std::jthread elsewhere{[&] {
-        while (!over) {
+    std::jthread elsewhere{[&](const std::stop_token& stop) {
+        while (!stop.stop_requested()) {
             const auto begun = clock::now();
             others.enter(client.try_execute(get(free).within(stretched(30s))), begun);  // it may be CLUSTERDOWN
         }
@@ -206,10 +206,10 @@ TEST_F(cluster_failover, silent_primary_lets_commands_end_at_their_deadline_and_
     poll_until("the new primary to be found", [&] { return client.try_execute(incr(stuck)).has_value(); });
     const auto lag = std::chrono::duration_cast<std::chrono::milliseconds>(clock::now() - promoted);
     std::cout << "silent primary: first success " << lag.count() << " ms after the promotion was seen\n";
-    over = true;
+    poll_until("reads from the other shard", [&] { return others.acknowledged > 100; });
+    elsewhere.request_stop();
     elsewhere.join();
     EXPECT_EQ(others.problems, std::vector<std::string>{});
-    EXPECT_GT(others.acknowledged, 100);
 }
 
 TEST_F(cluster_failover, asynchronous_commands_to_a_silent_node_end_at_their_deadline_or_when_it_is_replaced) {
