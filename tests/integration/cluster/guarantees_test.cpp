@@ -13,6 +13,7 @@
 #include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "integration/fixtures/servers/reply_losing_proxy.hpp"
 #include "support/features.hpp"
 
 namespace valkeyxx::testing::guarantees_test {
@@ -40,16 +41,14 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
         {{raw("SET", "{t}m", "draft"), raw("RENAME", "{t}m", "{t}final")}, "{t}m", std::nullopt},
         {{raw("SET", "{t}q", "1"), raw("EXPIRE", "{t}q", "0")}, "{t}q", std::nullopt},
     };
+    reply_losing_proxy network{proxy().port(), settings};
     cluster client{settings};
-    transaction first;  // of a connection: MULTI is sent alone
-    first.add(get("{t}n"));
     for (const auto& g : groups) {
         for (const bool atomic : {false, true}) {
             SCOPED_TRACE(g.key + (atomic ? " in a transaction" : " in a pipeline"));
             client.execute(del("{t}hits", "{t}n", "{t}m", "{t}final", "{t}q"));
-            static_cast<void>(client.execute(first));
             const auto losses = seen->losses().size();
-            proxy().cut_next_reply();
+            network.lose_next_reply();
             if (atomic) {
                 transaction t;
                 for (const auto& c : g.all) t.add(c);
@@ -75,9 +74,10 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
 }
 
 TEST_F(guarantees, group_that_is_safe_to_repeat_is_repeated) {
+    reply_losing_proxy network{proxy().port(), settings};
     cluster client{settings};
     client.execute(set("{t}k", "old"));
-    proxy().cut_next_reply();
+    network.lose_next_reply();
     pipeline p;
     p.add(set("{t}k", "new"));
     const auto read = p.add(get("{t}k"));
@@ -86,7 +86,7 @@ TEST_F(guarantees, group_that_is_safe_to_repeat_is_repeated) {
     EXPECT_EQ(done[read].value(), "new");
     EXPECT_EQ(seen->losses().size(), 1U);
 
-    proxy().cut_next_reply();
+    network.lose_next_reply();
     transaction t;
     t.add(set("{t}k", "1"));
     t.add(set("{t}k", "2"));

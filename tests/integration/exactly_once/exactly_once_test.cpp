@@ -12,6 +12,7 @@
 
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "integration/fixtures/servers/reply_losing_proxy.hpp"
 #include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "testing/system/network.hpp"
@@ -32,12 +33,12 @@ struct exactly_once : proxied_node_test {
 };
 
 TEST_F(exactly_once, counter_counts_once_and_returns_the_first_reply) {
+    reply_losing_proxy network{proxy.port(), settings};
     cluster client{settings};
     client.execute(set(key, "5"));
     EXPECT_EQ(client.execute(incr(key)), 6);
-    client.execute(get(key));  // its reply comes after that to the question about eviction
     for (std::int64_t expected = 7; expected < 12; ++expected) {
-        proxy.cut_next_reply();
+        network.lose_next_reply();
         EXPECT_EQ(client.execute(incr(key)), expected);
         EXPECT_EQ(held(), std::to_string(expected));
     }
@@ -62,11 +63,11 @@ TEST_F(exactly_once, holds_for_asynchronous_clients) {
 
 TEST_F(exactly_once, holds_for_a_single_command_of_another_client) {
     settings.repeat = repeat_policy::at_most_once;
+    reply_losing_proxy network{proxy.port(), settings};
     cluster client{settings};
-    proxy.cut_next_reply();
+    network.lose_next_reply();
     EXPECT_EQ(client.execute(incr(key).exactly_once()), 1);
-    client.execute(get(key));  // its reply comes after that to the question about eviction
-    proxy.cut_next_reply();
+    network.lose_next_reply();
     const auto lost = client.try_execute(incr(key));
     ASSERT_FALSE(lost);
     EXPECT_TRUE(lost.error().may_have_run());
