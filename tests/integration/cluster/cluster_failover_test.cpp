@@ -194,7 +194,9 @@ TEST_F(cluster_failover, silent_primary_lets_commands_end_at_their_deadline_and_
         }
     }};
     const stopwatch watch;
+    const std::int64_t reads_before = others.acknowledged;
     const auto lost = client.try_execute(incr(stuck));
+    EXPECT_GT(others.acknowledged, reads_before + 1) << "the other shard has waited for the silent one";
     ASSERT_FALSE(lost);
     // Sooner than at its deadline, if the client's own question has found the node silent before.
     EXPECT_TRUE(lost.error() == errc::timed_out || lost.error() == errc::connection_lost) << lost.error().message();

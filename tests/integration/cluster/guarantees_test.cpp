@@ -43,10 +43,13 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
     };
     reply_losing_proxy network{proxy().port(), settings};
     cluster client{settings};
+    transaction first;  // of a connection: MULTI is sent alone
+    first.add(get("{t}n"));
     for (const auto& g : groups) {
         for (const bool atomic : {false, true}) {
             SCOPED_TRACE(g.key + (atomic ? " in a transaction" : " in a pipeline"));
             client.execute(del("{t}hits", "{t}n", "{t}m", "{t}final", "{t}q"));
+            static_cast<void>(client.execute(first));
             const auto losses = seen->losses().size();
             network.lose_next_reply();
             if (atomic) {
