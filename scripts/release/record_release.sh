@@ -2,7 +2,7 @@
 # Adds a release to tests/compatibility/releases: builds it, and records what its program offers and what its library
 # stores, so that the checks need not build the old library. Commit what it writes.
 #
-#   scripts/release/record_release.sh 0.5 COMMIT
+#   scripts/release/record_release.sh 0.6 COMMIT
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
