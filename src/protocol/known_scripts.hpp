@@ -24,15 +24,18 @@ class known_scripts {
     }
 
     /// The server did not know the script of the request at `position`, so it has lost all that were sent until then.
-    void lost(std::uint64_t position) noexcept {
-        std::erase_if(sent_, [position](const auto& each) { return each.second <= position; });
+    /// True: there were any.
+    bool lost(std::uint64_t position) noexcept {
+        return std::erase_if(sent_, [position](const auto& each) { return each.second <= position; }) != 0;
     }
 
     /// The server has answered a request with the whole script with `error`. If it has refused the request without
-    /// reading the script, the next call sends the script again.
-    void failed(std::string_view digest, std::string_view error) noexcept {
+    /// reading the script, the next call sends the script again, and this returns true.
+    bool failed(std::string_view digest, std::string_view error) noexcept {
         const auto found = sent_.find(digest);
-        if (found != sent_.end() && may_precede_loading(error)) sent_.erase(found);
+        if (found == sent_.end() || !may_precede_loading(error)) return false;
+        sent_.erase(found);
+        return true;
     }
 
     /// The multiplexer has closed gaps, so requests may have earlier positions now.

@@ -38,6 +38,12 @@ bool share_a_key(const record& a, const record& b) {
            std::any_of(a.more_keys.begin(), a.more_keys.end(), [&](auto key) { return b.has_key(key); });
 }
 
+// Separate calls have an order for each key. The client cannot see that of an INCR, whose name ends in its number.
+bool have_order(const record& a, const record& b) {
+    if (a.pipeline != 0 && a.pipeline == b.pipeline) return true;
+    return share_a_key(a, b) && a.what != operation::incr && b.what != operation::incr;
+}
+
 // Values and tokens end in the number of who wrote them.
 bool tells_of(const std::string& reply, command_number writer) {
     const std::string mark = "#" + std::to_string(writer);
@@ -107,10 +113,7 @@ void check_order(world& w, bool prompt) {
     for (command_number n = 1; n <= w.commands.all().size(); ++n) {
         const record& r = w.commands.of(n);
         if (!has_its_place(r)) continue;
-        // A call with a record waits for the calls with its keys, and holds up only those with its keys.
-        const bool by_key = w.settings.client.repeat == repeat_policy::exactly_once;
-        if (r.behind != 0 && overtook(r, w.commands.of(r.behind)) &&
-            (!by_key || share_a_key(r, w.commands.of(r.behind))))
+        if (r.behind != 0 && have_order(r, w.commands.of(r.behind)) && overtook(r, w.commands.of(r.behind)))
             fail(r.behind, n);
         if (r.batch != 0) {
             batches[{r.batch, w.keys.keys()[r.key].slot}].push_back(n);
@@ -126,7 +129,7 @@ void check_order(world& w, bool prompt) {
             const record& later = w.commands.of(batch[j]);
             for (std::size_t i = 0; i < j; ++i) {
                 const record& earlier = w.commands.of(batch[i]);
-                if (earlier.first_execution < later.first_execution) continue;
+                if (earlier.first_execution < later.first_execution || !have_order(earlier, later)) continue;
                 if (left_behind(earlier, later, w.settings.far)) fail(batch[i], batch[j]);
             }
         }

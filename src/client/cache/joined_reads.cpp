@@ -101,7 +101,7 @@ void joined_reads::dissolve(group_map::iterator which, Next next) noexcept {
 
 void joined_reads::send(request& r) noexcept {
     engine_.cache()->missed(r.bytes(), io::clock::now());
-    engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, slot_order::origin::submitted); });
+    engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, request_order::origin::submitted); });
 }
 
 auto joined_reads::first_reached_by(const command_facts& write, bool for_group) noexcept -> group_map::iterator {

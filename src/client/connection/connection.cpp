@@ -79,18 +79,6 @@ connection::connection(connection_context& context, flush_queue& dirty, routing:
 
 connection::~connection() = default;
 
-auto connection::progress_now() const noexcept -> progress {
-    const auto& line = limit_.waiting();
-    return {.node = node_,
-            .generation = generation(),
-            .oldest = mux_.front(),
-            .next = mux_.next(),
-            .in_flight = in_flight(),
-            .has_queued = has_unwritten(),
-            .is_down = !ready() && backlog() == 0,
-            .first_without_room = line.empty() ? std::nullopt : std::optional{line.front().number()}};
-}
-
 // --- requests ---
 
 // If the reply cannot arrive before the deadline, an element would be lost. So the command waits for a PING instead,
@@ -574,12 +562,12 @@ void connection::fail(const error& why, ended_by whom) noexcept {
     const bool dialled_in_vain = connecting();
     const connection_end how{.why = why,
                              .node = node_,
-                             .client_id = client_id(),
                              .since = record_.ready_at(),
                              .by_server = whom == ended_by::server,
                              .served = record_.served(),
                              .by_user = whom == ended_by::user,
                              .was_ready = ready()};
+    if (state_ == state::ready) context_.request_listener().closing(*this, how);
     if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
     const bool has_only_asked = how.by_server && blame_question(now);
     casualties all{mux_.size() + queue_.count()};

@@ -37,7 +37,6 @@
 #include "client/connection/receiving/push_dispatcher.hpp"
 #include "client/connection/receiving/reply_reader.hpp"
 #include "client/connection/replica_listener.hpp"
-#include "client/connection/reply_source.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/sending/request_queue.hpp"
@@ -68,7 +67,6 @@ using flush_queue =
 class connection final : public std::enable_shared_from_this<connection>,
                          public retirable<std::shared_ptr<connection>>,
                          public flush_hook,
-                         public reply_source,
                          private timed {
   public:
     /// @param dirty      the connection adds itself to this queue when it has something for flush()
@@ -242,11 +240,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void for_each_request(Use use) {
         track_plain();
         for_each_in_flight(use);
-        for (const request& r : limit_.waiting()) use(r);
-        static_cast<void>(queue_.any_of([&use](const request& r) {
-            use(r);
-            return false;
-        }));
+        limit_.for_each_waiting(use);
+        queue_.for_each(use);
     }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
@@ -341,9 +336,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_queued_detour() const noexcept;
     /// Whether such a request is for a slot that another node serves by now.
     [[nodiscard]] bool has_queued_for_other_node() const noexcept;
-    /// The server does not know the script of this request: it has lost all that were sent before the request.
-    void forget_scripts_before(const request& r) noexcept { writer_.forget_scripts_before(r); }
-    void whole_script_failed(const request& r, std::string_view error) { writer_.whole_script_failed(r, error); }
+    /// See request_writer for these two.
+    [[nodiscard]] bool forget_scripts_before(const request& r) noexcept { return writer_.forget_scripts_before(r); }
+    [[nodiscard]] bool whole_script_failed(const request& r, std::string_view error) {
+        return writer_.whole_script_failed(r, error);
+    }
     [[nodiscard]] bool has_sent_script(std::string_view digest) const noexcept {
         return writer_.has_sent_script(digest);
     }
@@ -370,7 +367,6 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] io::time_point ready_at() const noexcept { return record_.ready_at(); }
     /// The position of the oldest command without a reply.
     [[nodiscard]] std::uint64_t oldest() const noexcept { return mux_.front(); }
-    [[nodiscard]] progress progress_now() const noexcept override;
     /// The position that the next command will get.
     [[nodiscard]] std::uint64_t next() const noexcept { return mux_.front() + mux_.size(); }
     /// Whether the connection receives the announcements of its sentinel.

@@ -221,7 +221,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     // Not virtual, since every command takes this path.
     void replied(request& r, reply_view reply) {
-        if (r.order.behind_lost_script && request_listener().has_overtaken(r, reply)) [[unlikely]]
+        if (r.order.entry != nullptr && request_listener().has_overtaken(r, reply)) [[unlikely]]
             return;
         if (reply.is_error()) [[unlikely]] {
             request_listener().rejected(r, reply.text());
@@ -238,7 +238,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void replied_wrapped(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
-        if (r.is_confirmed() || r.order.behind_lost_script || r.fills_buffer())
+        if (r.is_confirmed() || r.order.entry != nullptr || r.fills_buffer())
             return replied(r, reply_view{detail::text_reply{text}});
         finished(r, nullptr);
         r.on_text(std::move(text));

@@ -23,11 +23,10 @@ struct casualty {
 struct connection_end {
     const error& why;
     routing::node_id node;
-    std::int64_t client_id;  ///< the ID that the server gave it; 0: unknown
-    io::time_point since;    ///< when the connection became ready
-    bool by_server;          ///< closed by the server, which will not read anything more
-    bool served = false;     ///< the server has answered a command, or a PING
-    bool by_user = false;    ///< closed by disconnect()
+    io::time_point since;  ///< when the connection became ready
+    bool by_server;        ///< closed by the server, which will not read anything more
+    bool served = false;   ///< the server has answered a command, or a PING
+    bool by_user = false;  ///< closed by disconnect()
     bool was_ready = false;
 };
 
@@ -38,7 +37,7 @@ class request_events {
     virtual void track(request& r, connection& on, std::uint64_t position) noexcept = 0;
     /// The server has replied with an error.
     virtual void rejected(request& r, std::string_view text) noexcept = 0;
-    /// A request with `behind_lost_script` has a reply. True: it has run too early, and will be sent again.
+    /// A request with an order_entry has a reply. True: it has run too early, and will be sent again.
     virtual bool has_overtaken(request& r, reply_view reply) noexcept = 0;
     /// A command that blocks has got a null reply.
     virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
@@ -48,6 +47,8 @@ class request_events {
     [[nodiscard]] virtual bool held_back(request& r) = 0;
     /// The request was not sent, since there is no connection.
     virtual void unsent(request& r, const error& why) noexcept = 0;
+    /// A connection that was ready is about to end. It still has its requests.
+    virtual void closing(connection& c, const connection_end& how) noexcept = 0;
     /// The connection has ended before the replies arrived. The requests are in the order in which they were sent.
     virtual void lost(std::span<const casualty> all, const connection_end& how) noexcept = 0;
     /// The reply to the request has arrived, but cannot be read.

@@ -27,6 +27,7 @@
 #include "command_core/table.hpp"
 #include "features/blocking/blocking_call.hpp"
 #include "routing/apart/lease_reason.hpp"
+#include "routing/order/standing.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -42,6 +43,7 @@ namespace valkeyxx::clients {
 class call_leases;
 class connection;
 class engine;
+class order_entry;
 class session_binding;
 class wrapped_command;
 struct unread_replies;
@@ -49,23 +51,12 @@ struct unread_replies;
 /// The sender of commands that take effect in their order within a slot: those of one pipeline, or of several that
 /// follow each other.
 struct caller {
-    std::uint64_t since = 0;              ///< the number of its first command; 0: none yet
-    std::uint32_t waiting = 0;            ///< how many of its commands wait for a retry, or for others of this caller
-    std::uint32_t once = 0;               ///< how many places its calls have in the once_order
+    std::uint32_t once = 0;               ///< how many of its calls are in the once_order
     std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_queue
-    /// The number of its last write whose deadline has passed after it was sent; 0: none. The server may still run it.
-    std::uint64_t timed_out = 0;
-    routing::order_key timed_out_keys = routing::no_slot;  ///< of all such writes
-    bool timed_out_without_record = false;                 ///< one of them has none
-
-    void has_timed_out(std::uint64_t number, routing::order_key keys) noexcept {
-        timed_out_keys = timed_out == 0 || timed_out_keys == keys ? keys : routing::every_slot;
-        timed_out = std::max(timed_out, number);
-    }
-    /// Whether such a write may have run after the command with this number, and may have changed its keys.
-    [[nodiscard]] bool may_have_written_after(std::uint64_t number, routing::order_key keys) const noexcept {
-        return number < timed_out && routing::may_share_keys(timed_out_keys, keys);
-    }
+    /// The number of its last write that was given up after it was sent. For its reads from replicas.
+    std::uint64_t given_up = 0;
+    bool given_up_without_record = false;  ///< one of these writes has none
+    bool has_begun = false;                ///< it has started commands
 };
 
 /// How recent the topology must be for a request.
@@ -118,7 +109,7 @@ enum class on_end : std::uint8_t {
     leave_timers = 1,      ///< the engine checks its deadline
     tell_observer = 2,     ///< the observer gets its end
     tell_cache = 4,        ///< it has changed keys, or others may wait for it: see joined_reads
-    tell_starter = 8,      ///< see `starting` and suspect_calls
+    tell_order = 8,        ///< it has an order_entry
     tell_write = 16,       ///< to the write_tracker
     tell_node = 32,        ///< it is the probe of its node: see node_gate
     tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads
@@ -177,23 +168,16 @@ class request : public timed,
     /// Which requests it must not overtake, and where it waits.
     struct order_state {
         clients::caller* caller = nullptr;  ///< nullptr: its order does not matter
-        /// For a read that was answered before an earlier command of its caller has run: valid only if that one never
-        /// runs.
-        std::unique_ptr<value> early_reply;
-        std::uint32_t barrier = 0;  ///< the one that it waits for (reply_barriers); 0: none
-        /// The lost connection on which an earlier attempt may still arrive (late_writes); 0: none.
-        std::uint32_t late_write = 0;
+        order_entry* entry = nullptr;       ///< nullptr: it has not waited, and request_order does not follow it
         routing::node_id waits_for = routing::no_node;  ///< the node for which its holder keeps it
         bool named : 1 = false;  ///< it takes effect once under a user's name, so another call may have run it
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
         bool follows_write : 1 = false;     ///< for the cache: a write of the client for its keys is in progress
-        bool holds_keys : 1 = false;  ///< while it waits in the retry_queue, later requests for its keys wait, too
-        /// It waits after a refusal as in lost_scripts.hpp, or is a read that has run before such a request.
-        bool lacks_script : 1 = false;
-        bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
-        bool after_multi : 1 = false;         ///< of its session: the server only queues it
-        bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused
-        bool shares_request : 1 = false;      ///< it may be sent together with other calls: see gathered_writes
+        bool may_arrive : 1 = false;        ///< an earlier attempt was on a connection that the client has closed
+        bool after_multi : 1 = false;       ///< of its session: the server only queues it
+        bool without_record : 1 = false;    ///< it is sent as it is, after its record was refused
+        bool shares_request : 1 = false;    ///< it may be sent together with other calls: see gathered_writes
+        base::flag_set<routing::overtaker> overtakers;            ///< of its order_entry, when it has ended
         routing::detour detour = routing::detour::none;           ///< whether it passes a large transfer
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
@@ -381,13 +365,7 @@ class request : public timed,
     [[nodiscard]] bool is_wrapped() const noexcept { return facts_.how == handling::once_script; }
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
-    /// Whether an asynchronous client keeps its order with other calls. A pattern waits for each reply instead.
-    [[nodiscard]] bool keeps_order_with_calls() const noexcept {
-        return route.attempt.is_ordered() && !facts_.info->has(command_flags::of_pattern);
-    }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
-    /// Whether other commands of its caller wait for a retry.
-    [[nodiscard]] bool has_waiting_siblings() const noexcept { return has_caller() && order.caller->waiting != 0; }
 
     /// Numbers are given in the order of submission.
     [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
@@ -418,10 +396,6 @@ class request : public timed,
     /// Whether it is held, and has come exactly so far.
     [[nodiscard]] bool is_held(send_progress stage) const noexcept {
         return place_ == place::held && holder_->how_far() == stage;
-    }
-    /// Whether it is on its way to a node, and has no reply.
-    [[nodiscard]] bool has_left() const noexcept {
-        return place_ == place::in_flight || place_ == place::queued || is_held(send_progress::on_its_way);
     }
     /// nullptr if it is not in flight, and does not wait for replicas.
     [[nodiscard]] connection* in_flight_on() const noexcept {
@@ -457,7 +431,7 @@ class request : public timed,
     void allow_plain() noexcept { takes_replies_ = true; }
     /// For a request that is used again, or that gets its engine later. Requires place::nowhere.
     void prepare(engine& e) noexcept {
-        assert(place_ == place::nowhere);
+        assert(place_ == place::nowhere && order.entry == nullptr);
         engine_ = &e;
         wire.transaction.reset();
         wire.blocking.reset();
@@ -468,10 +442,8 @@ class request : public timed,
         route.read = routing::read_reason::none;
         order.detour = routing::detour::none;
         route.demands.keep_only(demand::own_target);
-        order.early_reply.reset();
-        order.barrier = order.late_write = 0;
-        order.named = order.lacks_script = order.behind_lost_script = order.after_multi = false;
-        order.follows_write = order.holds_keys = order.shares_request = false;
+        order.named = order.may_arrive = order.after_multi = order.follows_write = order.shares_request = false;
+        order.overtakers = {};
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = room.began_plain = false;

@@ -41,6 +41,10 @@ class shard_limit {
 
     /// The waiting requests, in the order of their submission.
     [[nodiscard]] const queue& waiting() const noexcept { return waiting_; }
+    template <class Use>
+    void for_each_waiting(Use use) {
+        for (request& r : waiting_) use(r);
+    }
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
     [[nodiscard]] std::size_t waiting_bytes() const noexcept { return waiting_bytes_; }
     /// Whether the waiting requests that belong to no pipeline fit into the limits, with one more of this size.

@@ -55,7 +55,7 @@ class wrapped_command {
     enum class next_step : std::uint8_t {
         as_usual,    ///< The error means the same as for any command.
         start_over,  ///< Another attempt can succeed.
-        in_order,    ///< The same, but not after a later call for its keys: see lost_scripts.hpp.
+        in_order,    ///< The same, but not after a later call for its keys: see routing::call_trait::strict.
         not_run,     ///< The request fails without having run.
     };
     /// Called for each error reply and each refusal.

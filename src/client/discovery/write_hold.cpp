@@ -32,19 +32,22 @@ void write_hold::hold_if_due(io::time_point now) {
     if (primary == leaving_) return;
     engine_.nodes().connection_to(primary);  // it must exist to be closed to plain requests
     mark(primary);
+    engine_.order().release_all_for(primary);  // Reads need not wait behind the writes any more.
     engine_.exclusive().route_queued_again(primary);
 }
 
 void write_hold::release_if_over(io::time_point now) noexcept {
     if (leaving_ == routing::no_node || now < wait_.until()) return;
+    const routing::node_id former = leaving_;
     stop();
     mark(routing::no_node);
-    const auto cannot_follow = [this](const request& r) {
-        return r.route.pinned != routing::no_node && !engine_.router().is_primary(r.route.pinned);
+    const auto cannot_follow = [this](const order_entry& e) {
+        const routing::node_id only = e.who.route.pinned;
+        return e.is_in(retry_queue::successor) && only != routing::no_node && !engine_.router().is_primary(only);
     };
     const error why = base::brief_error(errc::connection_lost, "another node has taken over as the primary");
-    engine_.order().fail_waiting_for(retry_queue::successor, why, cannot_follow);
-    engine_.order().release_for_successor();
+    engine_.order().take_waiting_for(former, cannot_follow, [&](request& r) { engine_.fail(r, why, executed::no); });
+    engine_.order().release_line(retry_queue::successor);
 }
 
 void write_hold::mark(routing::node_id leaving) noexcept {

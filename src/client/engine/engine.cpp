@@ -36,13 +36,6 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
       times_{this->settings().command_timeout, report().wants_commands()},
       policy_{retry_policy_of(this->settings(), servers.layout)},
       limits_{*this, client_limit()},
-      order_{dispatcher_,
-             router(),
-             timers(),
-             {.one_shard = one_shard(),
-              .writes_follow_once_calls = runs_once() && !has_waiters(),
-              .at_least_once = this->settings().repeat == repeat_policy::at_least_once,
-              .recheck = this->settings().retry_delay}},
       topology_{*this, servers} {
     weak_->there = this;
 }
@@ -83,6 +76,7 @@ void engine::refuse(request& r, const error& why) noexcept {
 
 void engine::refuse_as_is(request& r, error why) noexcept {
     r.route.session = nullptr;  // the request has not started there
+    if (r.at_end.has(on_end::tell_order)) order_.ended(r);
     retire_substitute(r);
     if (report().wants_commands()) report().refused(r, why);
     r.on_error(std::move(why));
@@ -143,7 +137,7 @@ void engine::end_substitute(request& whole, const error* why) noexcept {
 }
 
 void engine::tell_end(request& r, const error* why) noexcept {
-    if (r.at_end.take(on_end::tell_starter)) dispatcher_.ended(r);
+    if (r.at_end.has(on_end::tell_order)) order_.ended(r);
     if (r.at_end.take(on_end::tell_node)) gate_.probe_ended(r, why);
     if (r.at_end.has(on_end::tell_cache) || r.at_end.has(on_end::tell_write)) hooks::ended(*this, r, why);
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
@@ -191,7 +185,6 @@ void engine::decide_layout(const detail::server_kind& servers, const config& lim
     if (servers.layout == detail::layout::one_server) topology_.adopt_seeds();
     set_layout(servers.layout, limits);
     policy_ = retry_policy_of(settings(), servers.layout);
-    order_.set_one_shard(one_shard());
     hooks::layout_decided(*this);
     topology_.replace_updater(std::move(updater));
     published_layout_ = servers.layout;
@@ -210,8 +203,8 @@ void engine::close() noexcept {
     topology_.missing(why);
     if (subscriptions_) subscriptions_->close(why);  // before their connections fail, which they would replace
     nodes_.fail_all(why);
-    order_.drop_barriers();
-    apart_.close(why);
+    fences_.close();
+    apart_.close();
     hooks::close(*this, why);
     exclusive_.close(why);
     turns_.stop();

@@ -24,7 +24,8 @@
 #include "client/engine/nodes/node_connections.hpp"
 #include "client/engine/nodes/node_gate.hpp"
 #include "client/engine/nodes/node_health.hpp"
-#include "client/engine/order/slot_order.hpp"
+#include "client/engine/order/request_order.hpp"
+#include "client/engine/order/write_fences.hpp"
 #include "client/engine/reads/replica_reads.hpp"
 #include "client/engine/requests/call_clock.hpp"
 #include "client/engine/requests/give_up.hpp"
@@ -56,7 +57,7 @@ struct weak_engine {
 enum class tracking : std::uint8_t {
     named_replica = 1,  ///< see routing::router::only_reader()
     wait = 2,           ///< the client has sent WAIT: see write_tracker
-    apart = 4,          ///< each request has to pass apart_calls::admits() and send()
+    apart = 4,          ///< each request has to pass apart_calls::send()
 };
 
 class engine final : public connection_context {
@@ -100,11 +101,12 @@ class engine final : public connection_context {
     [[nodiscard]] plain_features& plain() noexcept { return plain_; }
     [[nodiscard]] request_limits& limits() noexcept { return limits_; }
     [[nodiscard]] request_preparer& preparer() noexcept { return preparer_; }
-    [[nodiscard]] slot_order& order() noexcept { return order_; }
+    [[nodiscard]] request_order& order() noexcept { return order_; }
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
     [[nodiscard]] node_queries& queries() noexcept { return dispatcher_.queries(); }
     [[nodiscard]] replica_reads& reads() noexcept { return reads_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
+    [[nodiscard]] write_fences& fences() noexcept { return fences_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
     [[nodiscard]] apart_calls& apart() noexcept { return apart_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
@@ -240,7 +242,8 @@ class engine final : public connection_context {
     replica_reads reads_{*this};
     plain_features plain_{*this};
     plain_writer writer_{*this};
-    slot_order order_;
+    request_order order_{*this};
+    write_fences fences_{*this};
     known_topology topology_;
     node_connections nodes_{*this};
     apart_calls apart_{*this};

@@ -70,7 +70,7 @@ bool once_attempts::is_refusal(std::string_view error) const noexcept {
 // request has another form now, or if the call before it has not run.
 auto once_attempts::refused(std::string_view error) -> next_step {
     const request& call = *place_.call;
-    refused_on_.reset();
+    is_refused_ = false;
     const bool has_changed = dialogue_.refused(error);
     const auto clock = features::read_clock_error(error);
     if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
@@ -78,13 +78,13 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     if (clock || has_lost_it) return next_step::start_over;
     if (is_due_to_sharing(error) && !call.may_have_run_before()) {
         if (features::is_slot_refusal(error)) once_of(engine_).note_slot_refusal();
-        refused_on_.emplace(*call.wire.on);
+        is_refused_ = true;
         return next_step::not_run;
     }
     // An earlier call for several slots may have its record where a proxy does not let this one look.
     if (has_changed || features::is_order_error(error) || (names_others_ && features::is_slot_refusal(error)))
         return next_step::in_order;
-    refused_on_.emplace(*call.wire.on);
+    is_refused_ = true;
     // If it skips its record, the once_call then sends the command without one.
     const bool skips_record = features::skips_record_after(call.facts(), is_safe_, error);
     return (skips_record || features::is_proxy_error(error)) && !call.may_have_run_before() ? next_step::not_run

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "client/connection/connection_mark.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/order/once_order.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
@@ -69,11 +68,7 @@ class once_attempts final : public wrapped_command {
                                      : has_record_elsewhere_ && features::is_slot_refusal(error);
     }
     /// The last refusal was one that another attempt in this form cannot avoid.
-    [[nodiscard]] bool is_refused() const noexcept { return refused_on_.has_value(); }
-    /// The connection of that refusal; nullptr: it has ended.
-    [[nodiscard]] std::shared_ptr<connection> refused_on() const noexcept {
-        return refused_on_ ? refused_on_->open() : nullptr;
-    }
+    [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
 
     [[nodiscard]] std::string_view digest() const override { return dialogue_.script().digest; }
     [[nodiscard]] std::array<std::string_view, 2> begin_attempt(routing::node_id node, int protocol,
@@ -100,11 +95,11 @@ class once_attempts final : public wrapped_command {
     sharing_calls* shared_by_ = nullptr;
     std::unique_ptr<value> unconfirmed_;
     std::unique_ptr<features::once_record> mark_;
-    std::optional<connection_mark> refused_on_;
     std::optional<error> overtaken_;
     std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
     bool names_others_ = false;  // the last attempt does
     bool is_safe_ = false;
+    bool is_refused_ = false;
     bool has_record_elsewhere_ = false;
 };
 

@@ -8,7 +8,6 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/order/lost_scripts.hpp"
 #include "client/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_replies.hpp"
 #include "routing/request_text.hpp"
@@ -136,7 +135,7 @@ void once_call::enter_order() {
 }
 
 void once_call::leave_order() noexcept {
-    if (!place_.entered()) return;  // the engine may be gone
+    if (!place_.has_joined()) return;  // the engine may be gone
     engine_.order().once_calls().leave(place_);
     attempts_.release_earlier_records();
 }
@@ -166,7 +165,6 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         end(nullptr);
         return whole_.on_reply(result);
     }
-    if (call_.has_waiting_siblings()) engine_.order().fail_overtaken(call_);
     const auto status = features::status_of(result);
     if (!status) {
         fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
@@ -204,7 +202,6 @@ void once_call::deliver(reply_view reply) noexcept {
         return fail(base::no_memory(executed::yes));
     }
     end(nullptr);
-    whole_.order.named = call_.order.named;  // A pipeline must not run a named read again: see runs_again().
     whole_.on_reply(reply);
 }
 
@@ -247,15 +244,7 @@ bool once_call::does_without_record(const error& why) noexcept {
 bool once_call::keep_order(child_request& again, const error& why) const {
     again.route.attempt = call_.route.attempt;
     again.route.last_error = why;
-    const std::shared_ptr<connection> on = attempts_.refused_on();
-    if (!on || !again.route.attempt.is_ordered()) return true;
-    again.wire.on = on.get();
-    if (engine_.order().is_overtaken(again)) return false;
-    if (again.has_caller()) engine_.order().refused(again);
-    again.order.behind_lost_script = call_.order.behind_lost_script;
-    if (!wait_for_later_calls(engine_, again)) return false;
-    again.order.behind_lost_script = false;
-    return true;
+    return engine_.order().returned(again, request_order::returning::strictly, &call_);
 }
 
 void once_call::failed(child_request& child, error why) noexcept {

@@ -366,7 +366,6 @@ bool scatter::unnoticed() const noexcept {
 }
 
 void scatter::replied(part& p, reply_view reply) noexcept {
-    if (p.has_waiting_siblings() && engine_.order().runs_again(p, reply)) return;
     if (wait_) {
         if (auto why = objection_to_wait(p, true)) return failed(p, *std::move(why));
         writes_of(engine_).reported(p.answered_by());

@@ -71,7 +71,6 @@ connection* scatter::awaited() const noexcept {
 // retry. In all these cases, the parts are tracked before they get their replies.
 request::taken scatter::take_replies(const unread_replies& offered) noexcept {
     const std::span<child_request> own = plain_;
-    if (own.front().has_waiting_siblings()) return {};  // then a reply can mean more: see replied()
     std::string_view rest = offered.bytes;
     resp::decoder::short_reply reply;
     request::taken done;

@@ -150,8 +150,8 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     commands_ = &commands;
     own_caller_ = {};
     caller_ = whose != nullptr ? whose : &own_caller_;
-    const bool continues = caller_->since != 0;
-    e.order().begin_caller(*caller_, e.next_number());
+    const bool continues = std::exchange(caller_->has_begun, true);
+    e.order().begin_caller();
     owner_ = &who;
     has_report_ = false;
     usual_deadline_ = deadline_ = deadline;

@@ -45,9 +45,6 @@ class batch::part final : public clients::request {
     void before_tracking(const clients::connection& on) noexcept override { of_->before_tracking(index_, &on); }
 
     void on_reply(reply_view reply) noexcept override {
-        if (order.caller->waiting != 0 && of_->engine_->order().runs_again(*this, reply)) [[unlikely]]
-            return;
-
         if (group_ != nullptr) [[unlikely]] {
             group_request{*of_, *group_}.replied(reply);
         } else {
@@ -55,8 +52,6 @@ class batch::part final : public clients::request {
         }
     }
     void on_error(error why) noexcept override {
-        if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
-
         if (group_ != nullptr) {
             group_request{*of_, *group_}.failed(why);
         } else {

@@ -103,8 +103,6 @@ std::size_t batch::index_of(const clients::request* r) const noexcept {
 }
 
 clients::request::taken batch::take_replies(const clients::unread_replies& offered) noexcept {
-    // If commands of this pipeline wait for a retry, a reply can mean more: see part::on_reply().
-    if (caller_->waiting != 0) return {};
     const std::span<const part> own{parts_.get(), size_};
     const auto results = out_.place_of(0);
     const auto due = offered.due;

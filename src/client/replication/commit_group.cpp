@@ -20,21 +20,7 @@ bool takes_commands(const replica_wait& link) noexcept {
 
 // --- the queue ---
 
-// Before the later calls for its keys, which may have stayed here while it waited for a retry.
-std::size_t commit_group::place_for(const request& r) const noexcept {
-    std::size_t place = queue_.size();
-    for (std::size_t i = queue_.size(); i-- > front_;) {
-        const request* const other = queue_[i].who;
-        if (other == nullptr || !other->route.attempt.is_ordered() ||
-            !routing::may_share_keys(other->route.attempt.ordered_by(), r.route.attempt.ordered_by()))
-            continue;
-        if (other->number() <= r.number()) break;
-        place = i;
-    }
-    return place;
-}
-
-void commit_group::enter(request& r, std::uint64_t turn, bool after_shared, bool returns) {
+void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
     const connection* const shared = after_shared ? engine_.nodes().shared_connection(node_) : nullptr;
     const std::uint64_t end = shared == nullptr || shared->backlog() == 0 ? 0
                               : !shared->has_unwritten()                  ? shared->next()
@@ -46,14 +32,8 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared, bool
         }
     }
     const bool had_unanswered = has_unanswered();
-    const std::size_t place = returns ? place_for(r) : queue_.size();
-    // It shares the turn of the request that it precedes, so that the queue stays sorted.
-    const entry own{.who = &r, .turn = place != queue_.size() ? queue_[place].turn : turn, .shared_end = end};
-    queue_.insert(queue_.begin() + static_cast<std::ptrdiff_t>(place), own);
-    for (std::size_t i = place; i < queue_.size(); ++i) {
-        if (queue_[i].who != nullptr) queue_[i].who->position = i;
-    }
-    latest_ = std::max(latest_, r.number());
+    queue_.push_back({.who = &r, .turn = turn, .shared_end = end});
+    r.position = queue_.size() - 1;
     if (!had_unanswered) first_open_ = turn;
     next_turn_ = turn + 1;
     has_unknown_ends_ = has_unknown_ends_ || end == not_known;
@@ -129,10 +109,6 @@ std::uint64_t commit_group::first_open() const noexcept {
     return checkpoint_turn_ > first_open_ && has_passed_checkpoint() ? checkpoint_turn_ : first_open_;
 }
 
-auto commit_group::progress_now() const noexcept -> progress {
-    return {.node = node_, .oldest = first_open(), .next = next_turn_, .in_flight = has_unanswered() ? 1U : 0U};
-}
-
 bool commit_group::is_stalled() const noexcept {
     return std::ranges::any_of(links_, [](const auto& link) { return link->is_stalled(); });
 }
@@ -154,11 +130,10 @@ auto commit_group::load() const noexcept -> amount {
     return all;
 }
 
-void commit_group::for_each_unanswered(const std::function<void(const request&)>& use) const {
+void commit_group::for_each_queued(const std::function<void(request&)>& use) const {
     for (const entry& e : queue_) {
         if (e.who != nullptr) use(*e.who);
     }
-    if (current_ != nullptr) current_->on()->for_each_request(use);
 }
 
 // --- the next step ---
@@ -236,27 +211,13 @@ void commit_group::send_due() noexcept {
 
 void commit_group::send_queued() noexcept {
     first_open_ = first_open();
-    bool any_held_back = false;
     do {
         request& r = take(front_);
         engine_.proceed(r, [&] {
             // An earlier request may have been refused meanwhile.
-            if (r.route.asking || !engine_.recovery().held_back(r)) return send(r);
-            any_held_back = true;
+            if (r.route.asking || !engine_.recovery().held_back(r)) send(r);
         });
     } while (can_send());
-    // Requests that are not due yet have to leave, too. Otherwise an earlier one could enter again behind them.
-    const auto is_blocked = [this](const request& r) {
-        return !r.route.asking && r.route.attempt.is_ordered() && engine_.order().retries().blocks(r);
-    };
-    for (std::size_t i = front_; any_held_back && i < queue_.size(); ++i) {
-        if (queue_[i].who == nullptr || !is_blocked(*queue_[i].who)) continue;
-        request& r = take(i);
-        engine_.proceed(r, [&] {
-            [[maybe_unused]] const bool waits = engine_.recovery().held_back(r);
-            assert(waits);
-        });
-    }
     if (current_ == nullptr || checkpoint_turn_ > first_open_ || current_->on()->has_unwritten()) return;
     checkpoint_position_ = current_->on()->next();
     checkpoint_turn_ = first_queued();

@@ -30,16 +30,12 @@ class commit_group final : public side_channel, private request_holder {
     /// Takes over the request, unless this throws. step() sends it.
     /// @param turn          greater than that of any earlier request
     /// @param after_shared  it must not overtake what the shared connection has
-    /// @param returns       calls for its keys that have started later may be queued, which it has to precede
-    void enter(request& r, std::uint64_t turn, bool after_shared, bool returns);
-    /// Whether a request that has started after this one has ever entered.
-    [[nodiscard]] bool has_had_later(const request& r) const noexcept { return r.number() < latest_; }
+    void enter(request& r, std::uint64_t turn, bool after_shared);
     /// Requests before this turn have their replies, or have left.
     [[nodiscard]] std::uint64_t first_open() const noexcept;
-    [[nodiscard]] bool has_unanswered() const noexcept { return queued_ != 0 || !has_all_replies(); }
+    [[nodiscard]] bool has_unanswered() const noexcept override { return queued_ != 0 || !has_all_replies(); }
     /// Whether a request that has started before this one has not been sent, or any waits for a new connection.
     [[nodiscard]] bool has_queued_before(const request& r) const noexcept;
-    [[nodiscard]] progress progress_now() const noexcept override;
 
     /// Whether step() would do something.
     [[nodiscard]] bool can_step() const noexcept;
@@ -61,7 +57,7 @@ class commit_group final : public side_channel, private request_holder {
     [[nodiscard]] bool is_silent() const noexcept override;
     [[nodiscard]] bool is_silent_like(const connection& shared) const noexcept override;
     [[nodiscard]] amount load() const noexcept override;
-    void for_each_unanswered(const std::function<void(const request&)>& use) const override;
+    void for_each_queued(const std::function<void(request&)>& use) const override;
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     [[nodiscard]] std::size_t queued() const noexcept { return queued_; }
     /// One for each connection.
@@ -75,7 +71,6 @@ class commit_group final : public side_channel, private request_holder {
     };
     static constexpr std::uint64_t not_known = ~std::uint64_t{0};  // requests wait at that connection
 
-    [[nodiscard]] std::size_t place_for(const request& r) const noexcept;
     [[nodiscard]] bool has_all_replies() const noexcept;
     [[nodiscard]] bool is_due(const entry& e) const noexcept;
     [[nodiscard]] bool can_fix_ends() const noexcept;
@@ -105,7 +100,6 @@ class commit_group final : public side_channel, private request_holder {
     std::vector<std::unique_ptr<replica_wait>> spare_;  // has room for all links
     replica_wait* current_ = nullptr;                   // has got the last request; only it has unanswered ones
 
-    std::uint64_t latest_ = 0;  // the greatest request::number()
     std::uint64_t next_turn_ = 0;
     std::uint64_t first_open_ = 0;  // at least
     // When `current_` has answered everything before this position, so have all requests before this turn.

@@ -95,10 +95,7 @@ bool confirmed_writes::divert(request& r, const routing::step& s) {
         return true;
     }
     if (!is_confirmed && !(routing::is_same_on_any_connection(r.facts()) && is_before(r.facts(), s.node))) return false;
-    // After ASK, the other commands of its caller wait for its reply: see request_dispatcher::send_ahead().
-    const auto ahead = r.has_caller() && s.asking ? std::optional{engine_.order().sending_apart(r)} : std::nullopt;
     enter(r, s);
-    if (ahead) engine_.order().sent_apart(groups_[s.node], *ahead);
     return true;
 }
 
@@ -114,11 +111,9 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
     }
     commit_group& group = *groups_[s.node];
     // The call of a thread has no order with those of other threads.
-    const bool after_shared =
-        !engine_.has_waiters() || r.has_caller() || engine_.recovery().abandoned().precede(r.facts());
+    const bool after_shared = !engine_.has_waiters() || r.has_caller() || engine_.fences().precede(r.facts());
     r.route.asking = s.asking;
-    const bool returns = group.has_had_later(r) && r.route.attempt.is_ordered() && is_before(r.facts(), s.node);
-    group.enter(r, ++turns_, after_shared, returns);
+    group.enter(r, ++turns_, after_shared);
     if (r.is_wrapped() && r.wants(demand::for_group) && r.facts().route == key_route::cross_slot) {
         for (const routing::key_id key : r.wrapped()->keys()) entered_.note(routing::slot_of(key), turns_);
     } else {
@@ -223,7 +218,7 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     write.waited.has_run = true;
     if (write.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(write, nullptr);
     if (write.at_end.take(on_end::tell_write)) writes_of(engine_).written(write);
-    if (write.has_waiting_siblings()) engine_.order().fail_overtaken(write);
+    engine_.order().awaits_replicas(write);
     wait_on(on).keep(write, reply, effect == wrapped_command::effect::replicated);
 } catch (const std::bad_alloc&) {
     write.waited.has_run = true;

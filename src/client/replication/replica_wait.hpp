@@ -101,6 +101,11 @@ class replica_wait final : public replica_listener, public request_holder, priva
     void answered(reply_view reply) override;
     void lost(const error& why) noexcept override;
     [[nodiscard]] bool has_writes() const noexcept override { return count_ != 0; }
+    void for_each_write(const std::function<void(request&)>& use) const override {
+        for (const kept& k : kept_) {
+            if (k.write != nullptr) use(*k.write);
+        }
+    }
 
   private:
     // A write with its reply.

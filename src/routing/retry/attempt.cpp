@@ -20,6 +20,10 @@ constexpr std::int32_t redirects_at_once = 4;
 // commands were answered. A command above the lowest possible limit is suspected at once.
 constexpr std::uint8_t cuts_of_a_suspect = 2;
 
+// The reason is nearly always among the first commands without a reply. Only these become suspects, since each suspect
+// takes a round trip of its own. Their number grows fourfold with each cut that a command has been spared.
+constexpr std::size_t first_suspects = 16;
+
 bool tries_again(const retry_policy& policy, retry_on after) noexcept {
     return (policy.retries & after) == after;
 }
@@ -255,7 +259,10 @@ bool attempt::note_cut(const loss& how) noexcept {
         so_far_.cuts = 0;
         so_far_.apart = false;
     }
-    if (how.cut_off && how.served) {
+    const bool is_far_back = how.behind >> (2U * so_far_.spared) >= first_suspects;
+    if (how.cut_off && how.served && is_far_back && how.bytes < least_request_limit) {
+        ++so_far_.spared;
+    } else if (how.cut_off && how.served) {
         if (!ends_connections()) ++so_far_.cuts;  // a persistent command may go on for very long
         so_far_.apart = so_far_.cuts >= (how.bytes >= least_request_limit ? 1 : cuts_of_a_suspect);
     } else if (how.cut_off) {  // possibly by a proxy that has no server

@@ -115,6 +115,7 @@ struct loss {
     bool no_way = false;      ///< there is no connection to the node, and none can be made
     bool by_client = false;   ///< the client itself gives up the connection or node, though the node may be well
     std::size_t bytes = 0;    ///< size of the command
+    std::size_t behind = 0;   ///< how many commands before it on the connection have no reply either
 };
 
 /// The lowest value of client-query-buffer-limit that a server accepts.
@@ -297,6 +298,7 @@ class attempt {
         bool refused_credentials : 1 = false;  // see was_shut_out()
         bool left_silent : 1 = false;          // see leaves_silent_node()
         std::uint8_t shut_out = 0;             // nodes that refuse the credentials
+        std::uint8_t spared = 0;               // cuts that did not count, since many commands were before it
         std::uint8_t cuts = 0;  // consecutive connections that a server has closed with the command on them
     };
 

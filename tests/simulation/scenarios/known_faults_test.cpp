@@ -32,20 +32,6 @@ SCENARIO(known_faults, write_is_confirmed_just_after_a_failback) {
     KNOWN_FAULT("connection_lost, has run", EXPECT_EQ(ending, "ok"));
 }
 
-SCENARIO(known_faults, read_of_a_pipeline_is_repeated_although_writes_for_other_slots_time_out) {
-    deployment servers{one_server};
-    client c{servers.settings()};
-    c.connect();
-    pipeline all;
-    all.add(get("a"));
-    all.add(incr("b").within(100ms));
-    all.add(incr("c").within(100ms));
-    servers.primary().connections.drop_packets();
-    const auto replies = c.execute(all);
-    const std::string ending = replies.failed(0) ? ending_of(replies.failure(0)) : "ok";
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
-}
-
 SCENARIO(known_faults, transaction_that_only_reads_is_repeated_in_resp2) {
     deployment servers{one_server};
     async_client c{servers.settings("protocol=2")};

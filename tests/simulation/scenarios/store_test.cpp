@@ -44,7 +44,6 @@ SCENARIO(store, exactly_once_set_is_not_overtaken_while_its_script_is_lost) {
     EXPECT_EQ(servers.primary().value_of("k"), "2");
 }
 
-// They continue in steps: see retry_queue::release_in_steps().
 SCENARIO(store, many_writes_with_and_without_records_keep_their_order) {
     deployment servers{one_server_with_replica};
     async_client c{servers.settings(both)};

@@ -39,6 +39,13 @@ class request_queue {
                            [&](const request* r) { return r != nullptr && test(*r); });
     }
 
+    template <class Use>
+    void for_each(Use use) const {
+        for (request* const r : requests_) {
+            if (r != nullptr) use(*r);
+        }
+    }
+
     void add(request& r);
     void remove(const request& r) noexcept;
     /// Empties the queue. Returns its requests in the order of their submission.

@@ -41,22 +41,14 @@ void request_writer::write(request& r, bool asking) {
     if (r.order.has_unnamed_keys && !r.has_caller() && !transactions_.is_in_first()) tracking_.probe_behind_write();
 }
 
-void request_writer::forget_scripts_before(const request& r) noexcept {
-    if (r.facts().how == handling::once_record) {
-        refuses_eval_ro_ = true;
-    } else {
-        scripts_.lost(r.position);
-    }
+bool request_writer::forget_scripts_before(const request& r) noexcept {
+    if (r.facts().how != handling::once_record) return scripts_.lost(r.position);
+    refuses_eval_ro_ = true;
+    return false;
 }
 
-// Calls with only the digest may be on their way. A call with the whole script would run before their retries, unless
-// it is wrapped: then the server checks the order.
-void request_writer::whole_script_failed(const request& r, std::string_view error) {
-    if (r.is_wrapped()) {
-        scripts_.failed(r.wrapped()->digest(), error);
-    } else if (r.position + 1 == mux_.next()) {
-        scripts_.failed(r.script().digest(), error);
-    }
+bool request_writer::whole_script_failed(const request& r, std::string_view error) {
+    return scripts_.failed(r.is_wrapped() ? r.wrapped()->digest() : r.script().digest(), error);
 }
 
 std::string_view request_writer::explain_script_error(const request& r, std::string_view error) {

@@ -43,9 +43,10 @@ class request_writer {
 
     [[nodiscard]] bool has_sent_script(std::string_view digest) const noexcept { return scripts_.contains(digest); }
     /// The server does not know the script of this request: it has lost all that were sent before the request.
-    void forget_scripts_before(const request& r) noexcept;
+    /// True: that is news.
+    [[nodiscard]] bool forget_scripts_before(const request& r) noexcept;
     /// See protocol::known_scripts::failed().
-    void whole_script_failed(const request& r, std::string_view error);
+    [[nodiscard]] bool whole_script_failed(const request& r, std::string_view error);
     /// See protocol::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
 

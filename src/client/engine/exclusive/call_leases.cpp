@@ -13,16 +13,6 @@ connection_lease& call_leases::lease_for(routing::node_id node, bool reading) {
     return lease;
 }
 
-bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
-    routing::node_id& last = sent_to_.try_emplace(slot, node).first->second;
-    if (const auto before = last != node ? leases_.find({last, false}) : leases_.end(); before != leases_.end()) {
-        const connection_lease& lease = before->second;
-        if (lease.on ? lease.on->backlog() != 0 : engine_.exclusive().has_queued(*this, last)) return false;
-    }
-    last = node;
-    return true;
-}
-
 void call_leases::decline(routing::node_id node) noexcept {
     for (const bool reading : {false, true}) {
         const auto found = leases_.find({node, reading});
@@ -35,7 +25,7 @@ void call_leases::decline(routing::node_id node) noexcept {
 void call_leases::give_back() noexcept {
     if (engine_.inherited()) return;
     for (auto& [place, lease] : leases_) {
-        const bool stays_open = lease.on && lease.on->ready() && engine_.apart().keeps_open(*lease.on);
+        const bool stays_open = lease.on && lease.on->ready() && engine_.fences().keeps_open(*lease.on);
         engine_.exclusive().give_back(lease, stays_open);
     }
 }

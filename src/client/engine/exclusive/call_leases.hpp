@@ -2,9 +2,7 @@
 // instead of to the shared connections, also after a redirect. Requires the engine's lock.
 #pragma once
 
-#include <cstdint>
 #include <map>
-#include <unordered_map>
 #include <utility>
 
 #include "client/connection/request.hpp"
@@ -23,9 +21,6 @@ class call_leases final {
     /// Gives back its connection if that is of no more use. The reference is valid as long as this object.
     /// @param reading  with READONLY, on which a replica would also answer reads that are meant for the primary
     [[nodiscard]] connection_lease& lease_for(routing::node_id node, bool reading);
-    /// Whether a command for the slot may be sent to the node for the first time: no earlier one may still be at
-    /// another.
-    [[nodiscard]] bool may_send(std::uint16_t slot, routing::node_id node);
     /// The call uses the shared connection to the node after all, unless its own is ready.
     void decline(routing::node_id node) noexcept;
     /// Requires that no request is in progress.
@@ -34,7 +29,6 @@ class call_leases final {
   private:
     engine& engine_;
     std::map<std::pair<routing::node_id, bool>, connection_lease> leases_;  // by the arguments of lease_for()
-    std::unordered_map<std::uint16_t, routing::node_id> sent_to_;           // by slot
     routing::lease_reason reason_;
 };
 

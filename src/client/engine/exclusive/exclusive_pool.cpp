@@ -124,11 +124,6 @@ bool exclusive_pool::is_full_for(const request& r) const noexcept {
     return found != pools_.end() && found->second.counted() >= engine_.settings().max_exclusive_connections;
 }
 
-bool exclusive_pool::has_queued(const call_leases& whose, routing::node_id node) {
-    const auto& queue = pool_of(node, false).queue;
-    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.leases() == &whose; });
-}
-
 std::string exclusive_pool::limit_text() const {
     return "blocking commands, sessions and calls apart use all " +
            std::to_string(engine_.settings().max_exclusive_connections) +
@@ -307,6 +302,7 @@ void exclusive_pool::end(session_binding& session) noexcept {
 }
 
 void exclusive_pool::idle(connection& c) noexcept {
+    engine_.fences().answered(c);
     if (c.held() || c.has_had_last_reply()) return;
     c.catch_up();
     node_pool& h = pool_of(c);

@@ -43,10 +43,8 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     /// The session has ended. Others may use its connection again.
     void end(session_binding& session) noexcept;
     /// The same for a lease, which may have no connection.
-    /// @param stays_open  the connection is not closed if it still owes replies: see apart_calls::keeps_open()
+    /// @param stays_open  the connection is not closed if it still owes replies: see write_fences::keeps_open()
     void give_back(connection_lease& lease, bool stays_open = false) noexcept;
-    /// Whether requests of the call wait for a connection to the node.
-    [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
     /// node_connections::hold() and end_hold() call these to do the same with the exclusive connections.
     void hold(routing::node_id node) noexcept;
     void release();
@@ -71,6 +69,13 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
             for (const member& s : h.members) use(*s.on);
             if (!h.queue.empty()) queue(static_cast<routing::node_id>(place / 2), h.queue.size());
         }
+    }
+    /// Calls `use` with each connection to the node as a primary, and `queued` with each request that waits for one.
+    template <class Use, class Queued>
+    void look_at(routing::node_id node, const Use& use, const Queued& queued) {
+        node_pool& h = pool_of(node, false);
+        for (const member& s : h.members) use(*s.on);
+        for (request& r : h.queue) queued(r);
     }
     /// Adds all connections, including those that are being opened.
     void collect(std::vector<std::shared_ptr<connection>>& into) const;

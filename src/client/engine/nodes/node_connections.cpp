@@ -33,6 +33,16 @@ void node_connections::forget(connection& c) noexcept {
     engine_.turns().output().queue().remove_if([&c](const connection& each) { return &each == &c; });
 }
 
+void node_connections::for_each_request(routing::node_id node, const std::function<void(request&)>& use) {
+    const auto look_at = [&use](connection& c) {
+        c.for_each_request(std::cref(use));
+        if (const replica_listener* const waits = c.replicas_asked_by()) waits->for_each_write(use);
+    };
+    if (connection* const shared = shared_connection(node)) look_at(*shared);
+    engine_.exclusive().look_at(node, look_at, use);
+    if (const side_channel* const side = side_channel_to(node)) side->for_each_queued(use);
+}
+
 bool node_connections::connected(routing::node_id node, bool reading) const noexcept {
     const connection* const c = shared_connection(node, reading);
     return c != nullptr && c->ready();

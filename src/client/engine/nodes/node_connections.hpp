@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -56,10 +57,9 @@ class node_connections {
         const side_channel* const channel = node < side_channels_.size() ? side_channels_[node].get() : nullptr;
         return channel != nullptr && !channel->is_idle() ? channel : nullptr;
     }
-    /// The same for a barrier, which may outlive the use of the channel. Requires that the node has one.
-    [[nodiscard]] std::shared_ptr<const reply_source> side_source(routing::node_id node) const noexcept {
-        return side_channels_[node];
-    }
+    /// Calls `use` with each request of a user that is on its way to the node as a primary, or waits for its replicas.
+    /// Tracks them first.
+    void for_each_request(routing::node_id node, const std::function<void(request&)>& use);
 
     /// Whether the connection to the node is ready.
     [[nodiscard]] bool connected(routing::node_id node, bool reading) const noexcept;

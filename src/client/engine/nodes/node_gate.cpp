@@ -58,8 +58,10 @@ bool node_gate::passes_silence(const request& r, routing::node_id node) const no
 // --- requests that arrive ---
 
 bool node_gate::keeps(request& r, const routing::step& next) {
-    r.at_end.remove(on_end::tell_node);
     if (keeps_for_successor(r, next.node)) return true;
+    // The probe has had to wait on its way, as at a fence.
+    if (r.at_end.has(on_end::tell_node) && engine_.router().status(next.node).has_probe()) return false;
+    r.at_end.remove(on_end::tell_node);
     if (next.asking || !may_wait_for(r, next.node)) return false;
     const routing::node_status& status = engine_.health().review(next.node);
     const auto now = io::clock::now();
@@ -85,7 +87,7 @@ bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
     if (!routing::waits_for_successor(r.facts(), r.route.pinned != no_node)) return false;
     r.at_end.remove(on_end::tell_node);
     r.route.attempt.not_sent();
-    engine_.order().wait_for_successor(r, node);
+    engine_.order().wait_in(retry_queue::successor, r, node);
     return true;
 }
 
@@ -181,15 +183,13 @@ bool node_gate::waits_for_topology(request& r, const routing::step& wait) {
 void node_gate::hold(request& r, routing::node_id node) {
     node_timer& timer = timer_of(node);
     const auto now = io::clock::now();
-    bool reads_pass = false;
     if (node != no_node) {
         routing::node_status& status = engine_.router().status(node);
         status.used(now);
         // If the whole shard leaves the topology meanwhile, this is the reason why the request fails.
         if (r.route.shard != no_node && status.why() != nullptr) r.route.last_error = *status.why();
-        reads_pass = status.refuses_only_writes();
     }
-    engine_.order().wait_for_node(r, node, reads_pass);
+    engine_.order().wait_in(node, r, node);
     schedule(timer, now);
 }
 
@@ -295,7 +295,7 @@ void node_gate::resume() noexcept {
     // NOLINTNEXTLINE(modernize-loop-convert): a request that goes on may add a node
     for (std::size_t i = 0; i < limited_.size(); ++i) {
         const routing::node_id node = limited_[i];
-        while (has_room(node)) engine_.order().release_first_for(node);
+        while (has_room(node)) engine_.order().release_first_in(node);
     }
     std::erase_if(limited_, [this](routing::node_id node) {
         return engine_.router().status(node).is_probed() || !engine_.order().retries().holds_for(node);
@@ -354,7 +354,7 @@ void node_gate::on_due(node_timer& timer, io::time_point now) {
     for (std::size_t left = waiting.count_for(node) + 1; left != 0 && waiting.holds_for(node); --left) {
         const routing::node_status& status = engine_.router().status(node);
         if (!status.is_probed() || !status.may_probe(now)) break;
-        engine_.order().release_first_for(node);
+        engine_.order().release_first_in(node);
     }
     schedule(timer, now + std::chrono::milliseconds{1});  // not `now`: other work must get its turn
 }
@@ -369,12 +369,15 @@ void node_gate::fail_impatient(node_timer& timer) {
     if (status.why() == nullptr || !is_due) return;
     const error why = *status.why();
     timer.unchecked_failures = 0;
-    engine_.order().fail_waiting_for(timer.node, why, [&](const request& r) {
-        routing::command_traits command = traits_of(r);
+    const auto gives_up = [&](const order_entry& e) {
+        if (e.has_own_reason() && !e.is_in(timer.node)) return false;
+        routing::command_traits command = traits_of(e.who);
         const bool is_retried = status.obstacle_for(command) != obstacle::none;
         command.retries = retry_on::everything;
-        return r.route.attempt.is_exhausted(policy) || (!is_retried && status.obstacle_for(command) != obstacle::none);
-    });
+        return e.who.route.attempt.is_exhausted(policy) ||
+               (!is_retried && status.obstacle_for(command) != obstacle::none);
+    };
+    engine_.order().take_waiting_for(timer.node, gives_up, [&](request& r) { engine_.fail(r, why, executed::no); });
 }
 
 void node_gate::stop() noexcept {

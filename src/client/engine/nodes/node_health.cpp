@@ -42,7 +42,7 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
     open.silent = open.silent || (side != nullptr && side->is_silent());
     const bool has_changed = status.review(open, engine_.order().retries().holds_for(node));
     if (connection* const c = engine_.nodes().shared_connection(node)) {
-        c->limit().restrict(!status.is_open());
+        c->limit().restrict(!status.is_open() || engine_.fences().stands_at(node));
         if (status.limit().applies()) c->measure_latency();
     }
     if (!has_changed) return status;

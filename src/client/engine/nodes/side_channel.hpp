@@ -8,14 +8,12 @@
 #include <cstddef>
 #include <functional>
 
-#include "client/connection/reply_source.hpp"
-
 namespace valkeyxx::clients {
 
 class connection;
 class request;
 
-class side_channel : public reply_source {
+class side_channel {
   public:
     struct amount {
         std::size_t commands = 0;  ///< that have no result, or were given up and have no reply
@@ -33,8 +31,10 @@ class side_channel : public reply_source {
     /// The same, but only if the node has not answered on `shared` since that silence began.
     [[nodiscard]] virtual bool is_silent_like(const connection& shared) const noexcept = 0;
 
-    /// Calls `use` with each of its requests that has no reply.
-    virtual void for_each_unanswered(const std::function<void(const request&)>& use) const = 0;
+    /// Whether one of its requests has no reply.
+    [[nodiscard]] virtual bool has_unanswered() const noexcept = 0;
+    /// Calls `use` with each of its requests that no connection has yet.
+    virtual void for_each_queued(const std::function<void(request&)>& use) const = 0;
 
   protected:
     ~side_channel() = default;

@@ -3,6 +3,7 @@
 #include <cassert>
 #include <iterator>
 
+#include "client/engine/engine.hpp"
 #include "client/engine/requests/give_up.hpp"
 
 namespace valkeyxx::clients {
@@ -55,7 +56,7 @@ request* topology_queue::take_first() noexcept {
 }
 
 void topology_queue::look_again_soon() noexcept {
-    if (!waiting_.empty()) timers_.add(*this, io::clock::now());
+    if (!waiting_.empty()) engine_.timers().add(*this, io::clock::now());
 }
 
 void topology_queue::on_due(io::time_point /*now*/) noexcept {
@@ -67,7 +68,7 @@ void topology_queue::on_due(io::time_point /*now*/) noexcept {
     while (!all.empty()) {
         request& r = all.front();
         take(all, r);
-        owner_.submit_again(r);
+        engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, request_order::origin::submitted); });
     }
 }
 

@@ -13,16 +13,7 @@ namespace valkeyxx::clients {
 
 class topology_queue final : public request_holder, private timed {
   public:
-    class owner {
-      public:
-        /// The request starts again. If it must still wait, it comes back.
-        virtual void submit_again(request& r) noexcept = 0;
-
-      protected:
-        ~owner() = default;
-    };
-
-    topology_queue(owner& who, timer_queue& timers) noexcept : owner_{who}, timers_{timers} {}
+    explicit topology_queue(engine& e) noexcept : engine_{e} {}
 
     /// Whether later requests may have to wait behind those that are here.
     [[nodiscard]] bool holds_others() const noexcept { return holds_others_; }
@@ -43,8 +34,7 @@ class topology_queue final : public request_holder, private timed {
     void take(line& from, request& r) noexcept;
     void on_due(io::time_point now) noexcept override;
 
-    owner& owner_;
-    timer_queue& timers_;
+    engine& engine_;
     line waiting_;  // in the order of submission
     bool holds_others_ = false;
     bool holds_all_ = false;  // all later commands wait

@@ -74,7 +74,6 @@ bool command_resolver::resolve(request& r) {
         r.facts() = guess;
         return true;
     }
-    found.waiting.insert(r.facts().slot);
     return false;
 }
 
@@ -154,9 +153,8 @@ void command_resolver::ask_for_keys(const request& r, const described_command& k
     const io::time_point until = is_elsewhere ? std::min(deadline, io::clock::now() + ask_again_after) : deadline;
     keys_.try_emplace(r.number(), keys_of_request{.found = guess, .deadline = deadline, .is_elsewhere = is_elsewhere});
     try {
-        engine_.queries().ask(
-            whom, routing::query_of(command_id::command_getkeys, all), until,
-            [this, number = r.number(), slot = r.facts().slot](const auto& keys) { keys_found(number, slot, keys); });
+        engine_.queries().ask(whom, routing::query_of(command_id::command_getkeys, all), until,
+                              [this, number = r.number()](const auto& keys) { keys_found(number, keys); });
     } catch (const std::bad_alloc&) {
         keys_.erase(r.number());
         throw;
@@ -178,11 +176,11 @@ void command_resolver::described(const std::string& name, routing::node_id by, c
     const bool has_not_arrived = outcome == routing::query_outcome::unreachable &&
                                  (answer.error() == errc::timed_out || !answer.error().may_have_run());
     if (!e.known) e.unknown_until = io::clock::now() + (has_not_arrived ? ask_again_after : forget_after);
-    for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
+    engine_.order().release_line(retry_queue::lookup);
 }
 
 // The requests go on when all answers that have arrived together are there.
-void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, const result<reply_view>& answer) {
+void command_resolver::keys_found(std::uint64_t number, const result<reply_view>& answer) {
     keys_of_request& asked = keys_.at(number);
     asked.has_answer = true;
     if (answer && answer->is_aggregate()) {
@@ -191,12 +189,11 @@ void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, cons
     }
     // The request asks again: its own node may be back, and must not wait for a silent one.
     if (!answer && asked.is_elsewhere && answer.error() == errc::timed_out) keys_.erase(number);
-    answered_.insert(slot);
     if (!scheduled() && !engine_.closed()) engine_.timers().add(*this, io::clock::now());
 }
 
 void command_resolver::on_due(io::time_point now) noexcept {
-    for (const std::uint16_t slot : std::exchange(answered_, {})) engine_.order().release(slot);
+    engine_.order().release_line(retry_queue::lookup);
     // Their requests have ended, or will ask again.
     std::erase_if(keys_, [now](const auto& each) { return each.second.has_answer && each.second.deadline < now; });
 }

@@ -29,7 +29,7 @@ class command_resolver final : private timed {
     /// Whether resolve() is to be called now for this request, which is not in the table.
     [[nodiscard]] bool applies_to(const request& r) const;
     /// Determines how to route the request and stores it in the request's facts. False: not known yet. Then a server is
-    /// asked, and slot_order::release() is called for the request's slot after the reply. This may also be called again
+    /// asked, and the line retry_queue::lookup is released after the reply. This may also be called again
     /// before that. If no server gives a usable answer, the first argument counts as the key. If it is not, the server
     /// replies with MOVED or another error. Requires the engine's lock and a topology.
     bool resolve(request& r);
@@ -41,7 +41,6 @@ class command_resolver final : private timed {
         std::unique_ptr<const described_command> known;
         std::set<routing::node_id> asked;  // whose replies have not arrived yet; `no_node`: any node
         io::time_point unknown_until{};    // no server knew it, or the look-up failed
-        std::set<std::uint16_t> waiting;   // the slots of requests that wait for the reply
     };
 
     struct keys_of_request {
@@ -57,13 +56,12 @@ class command_resolver final : private timed {
     void ask_for_description(const std::string& name, routing::node_id whom);
     void described(const std::string& name, routing::node_id by, const result<reply_view>& answer);
     void ask_for_keys(const request& r, const described_command& known, const std::vector<std::string_view>& words);
-    void keys_found(std::uint64_t number, std::uint16_t slot, const result<reply_view>& answer);
+    void keys_found(std::uint64_t number, const result<reply_view>& answer);
     void on_due(io::time_point now) noexcept override;
 
     engine& engine_;
     std::unordered_map<std::string, entry> entries_;  // by name in upper case
     std::map<std::uint64_t, keys_of_request> keys_;   // by request number
-    std::set<std::uint16_t> answered_;  // the slots under which requests wait whose keys have just been found
 };
 
 }  // namespace valkeyxx::clients

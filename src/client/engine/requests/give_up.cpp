@@ -7,7 +7,6 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/order/lost_scripts.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -27,6 +26,8 @@ io::time_point doubtful_from(const engine& e, const request& r) noexcept {
 void expire_inherited(engine& e, request& r) noexcept {
     using queue = admission::queue;  // all queues of requests use the same hook
     queue::node_algorithms::init(queue::value_traits::to_node_ptr(r));
+    r.order.entry = nullptr;
+    r.at_end.remove(on_end::tell_order);
     if (r.route.substitute) e.turns().keep_for_parent(std::move(r.route.substitute));
     r.move_to(request::place::nowhere);
     try {
@@ -93,11 +94,10 @@ void give_up_written(engine& e, request& r, giving_up why, bool& may_have_run) {
     }
     state.may_have_run = may_have_run = detach(r);
     if (may_have_run) {
-        may_have_passed_lost_script(e, r);
-        if (why == giving_up::expired) e.order().timed_out(r);
+        e.order().given_up(r);
         if (r.is_confirmed()) hooks::in_doubt(e, r, &on);
     }
-    const bool stays_open = may_have_run && e.apart().given_up(r, why);
+    const bool stays_open = may_have_run && e.fences().given_up(r, why);
     if (!stays_open) leave_connection(e, on, r, why);
     end_given_up(e, r, why, state, routing::no_node);
 }
@@ -195,7 +195,7 @@ error give_up_share(engine& e, const request& r, giving_up why) noexcept {
     using routing::last_stage;
     const bool is_sent = r.where() == request::place::in_flight;
     const executed ran = is_sent ? executed::unknown : executed::no;
-    if (is_sent && !r.wire.on->has_one_user()) static_cast<void>(e.apart().given_up(r, why));
+    if (is_sent && !r.wire.on->has_one_user()) static_cast<void>(e.fences().given_up(r, why));
     if (why == giving_up::cancelled) return e.failure_of(r, base::brief_error(errc::cancelled, "cancelled"), ran);
     try {
         if (r.is_held(send_progress::answered)) return e.failure_of(r, hooks::not_confirmed_in_time(e, r), ran);

@@ -43,7 +43,7 @@ void internal_query::on_due(io::time_point now) noexcept {
     owner().timers().add(*this, deadline());
 }
 
-void internal_query::ask(io::time_point deadline) noexcept {
+void internal_query::begin(io::time_point deadline) noexcept {
     under_way_ = true;
     arrived_ = 0;
     prepare(owner());
@@ -56,7 +56,21 @@ void internal_query::ask(io::time_point deadline) noexcept {
     // depends on the time of a reply to a query that is for the primary.
     awaited_ = !what_.has_own_connection && !what_.is_for_primary && !std::exchange(in_vain_, false);
     if (awaited_) owner().dispatcher().expect_answer();
+}
+
+void internal_query::ask(io::time_point deadline) noexcept {
+    begin(deadline);
     owner().dispatcher().ask(*this);
+}
+
+void internal_query::ask_same_server(routing::query what, io::time_point deadline) noexcept {
+    connection& on = *wire.on;
+    what_ = std::move(what);
+    begin(deadline);
+    route.attempt.reset({.pinned = node_});
+    route.attempt.was_sent_to(node_);
+    owner().timers().add(*this, deadline);
+    owner().proceed(*this, [&] { on.submit(*this, false); });
 }
 
 }  // namespace valkeyxx::clients

@@ -34,6 +34,10 @@ class internal_query final : public request {
         what_ = std::move(what);
         ask(deadline);
     }
+    /// For the handler of a reply: sends another command on the same connection, and so to the same server.
+    void ask_same_server(routing::query what, io::time_point deadline) noexcept;
+    /// For the handler of a reply.
+    [[nodiscard]] const connection& answered_on() const noexcept { return *wire.on; }
 
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     [[nodiscard]] bool under_way() const noexcept { return under_way_; }
@@ -45,6 +49,7 @@ class internal_query final : public request {
 
   private:
     void tell(const result<reply_view>& answer) noexcept;
+    void begin(io::time_point deadline) noexcept;
     void on_due(io::time_point now) noexcept override;
 
     routing::query what_;

@@ -81,7 +81,7 @@ void request_limits::admit_waiting() noexcept {
             request& r = c.limit().next();
             for_shards_.remove(r);
             count(r);
-            engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, slot_order::origin::got_room); });
+            engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, request_order::origin::got_room); });
         }
         std::erase_if(full_, [](connection* c) { return c->limit().waiting().empty(); });
     }
@@ -144,6 +144,7 @@ bool request_limits::is_kept_by_retries(request& r) {
 
 void request_limits::wait_for_room(request& r, connection& c) {
     assert(r.room.counted);
+    engine_.order().waits_for_room(r, c.node());
     admission_.leave(r.wire_size());
     r.room.counted = false;
     r.route.attempt.reset(engine_.preparer().subject_of(r));  // it has not been sent
@@ -236,7 +237,7 @@ bool request_limits::shard_queue_moves(connection& c) const noexcept {
     // The requests before it are redirected to the new node, too, and must not be overtaken.
     if (!elsewhere) return shard_takes(c, r);
     const side_channel* const side = engine_.nodes().side_channel_to(c.node());
-    return c.backlog() == 0 && (side == nullptr || side->progress_now().in_flight == 0);
+    return c.backlog() == 0 && (side == nullptr || !side->has_unanswered());
 }
 
 bool request_limits::any_shard_queue_moves() const noexcept {

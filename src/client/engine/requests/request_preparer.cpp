@@ -97,7 +97,7 @@ bool request_preparer::prepare(request& r) {
             return false;
         }
         r.route.attempt.reset(subject_of(r));
-        return hooks::prepared(engine_, r) && (!apart.is_active() || apart.admits(r));
+        return hooks::prepared(engine_, r);
     }
     r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());

@@ -25,7 +25,7 @@ class request_preparer {
         r.set_memory(c.memory());
         return adopt(r, c.options());
     }
-    /// The request has been admitted. False: it has ended, or waits in apart_calls or in a feature.
+    /// The request has been admitted. False: it has ended, or waits in a feature.
     [[nodiscard]] bool prepare(request& r);
     /// A server has described its command, which the table does not know, so its facts have changed.
     void described(request& r) noexcept;

@@ -10,7 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/order/lost_scripts.hpp"
+#include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
@@ -46,8 +46,7 @@ error error_of_refused_part(const request& r, std::string_view text) {
 }  // namespace
 
 // The answer to the question does not matter: the router learns from the REDIRECT, and the next refusal asks again.
-request_recovery::request_recovery(engine& e)
-    : engine_{e}, late_writes_{e}, primary_question_{e, routing::no_node, {}, {}} {}
+request_recovery::request_recovery(engine& e) : engine_{e}, primary_question_{e, routing::no_node, {}, {}} {}
 
 void request_recovery::track(request& r, connection& on, std::uint64_t position) noexcept {
     r.trace.began = engine_.time_of_call(r);  // a part of a pipeline knows better
@@ -91,7 +90,8 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     r.move_to(request::place::nowhere);
     if (routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy())) return lost_by_proxy(r, text);
     if (r.is_question()) engine_.note_reply(r.facts().info->id, r.wire.on->node());
-    if (r.has_sent_whole_script()) r.wire.on->whole_script_failed(r, text);
+    if (r.has_sent_whole_script() && r.wire.on->whole_script_failed(r, text))
+        engine_.order().doubt_scripts_on(*r.wire.on);
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
         const bool in_order = next == wrapped_command::next_step::in_order;
@@ -118,11 +118,6 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
     hooks::sent_again(engine_, r, from, s);
     if (engine_.router().tick() != before) note_move(said);
-    // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
-    const bool follows_ask = s.asking && !s.lost_script;
-    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
-        engine_.order().refused(r);
-    }
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
@@ -135,7 +130,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
 void request_recovery::lost_by_proxy(request& r, std::string_view text) {
     const error why = resp::read_server_error(text);
     ++engine_.tally(r.wire.on->node()).errors;
-    if (r.has_waiting_siblings()) engine_.order().fail_overtaken(r);
+    engine_.order().may_have_run(r);
     engine_.fail(r, why, executed::unknown);
 }
 
@@ -168,15 +163,21 @@ void request_recovery::note_move(const routing::redirect& said) {
     engine_.preparer().review_reader();
 }
 
+// False: the request has failed. After ASK, later commands for other keys may run at the node. A separate call that is
+// redirected goes on at once: the later ones will follow it.
+bool request_recovery::keeps_its_place(request& r, const routing::step& s) {
+    using enum request_order::returning;
+    if (s.act == routing::action::finish || (s.asking && !s.lost_script)) return true;
+    if (s.lost_script || must_not_run_late(engine_, r)) return engine_.order().returned(r, strictly);
+    if (s.act == routing::action::wait) return engine_.order().returned(r, refused);
+    return !r.has_caller() || engine_.order().returned(r, unharmed);
+}
+
 // Performs the step that follows the refusal, unless a later command has overtaken the request.
 void request_recovery::go_on_after(request& r, const routing::redirect& said, routing::node_id from,
                                    const routing::step& s) {
-    if (s.lost_script) r.wire.on->forget_scripts_before(r);
-    if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
-    r.order.lacks_script = false;
-    const bool starts_again = s.act != routing::action::finish && !s.asking;
-    if ((s.lost_script || (starts_again && must_not_run_late(engine_, r))) && !wait_for_later_calls(engine_, r)) return;
-    r.order.behind_lost_script = false;
+    if (s.lost_script && r.wire.on->forget_scripts_before(r)) engine_.order().doubt_scripts_on(*r.wire.on);
+    if (!keeps_its_place(r, s)) return;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
     if (s.act == routing::action::send && said.sends_on() && !same_node) {
@@ -211,20 +212,18 @@ bool request_recovery::is_at_wrong_server(const connection& on, const routing::r
 }
 
 void request_recovery::start_over(request& r, std::string_view text, bool in_order) {
-    if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
     hooks::sent_again(engine_, r, from, s);
     if (s.act != routing::action::send || (in_order && !engine_.has_waiters()))
         r.route.last_error = resp::read_server_error(text);
-    r.order.lacks_script = false;
-    if (in_order && s.act != routing::action::finish && !wait_for_later_calls(engine_, r)) return;
-    r.order.behind_lost_script = false;
+    const auto how = in_order ? request_order::returning::strictly : request_order::returning::refused;
+    if (s.act != routing::action::finish && !engine_.order().returned(r, how)) return;
     engine_.dispatcher().perform(r, s);
 }
 
 bool request_recovery::has_overtaken(request& r, reply_view reply) noexcept {
-    return runs_after_lost_script(engine_, r, reply);
+    return engine_.order().has_run_early(r, reply);
 }
 
 void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
@@ -256,16 +255,15 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
 
 void request_recovery::unreadable(request& r, const error& why) noexcept {
     // Also if it only reads: the error is about what it has found before the earlier commands.
-    if (r.has_waiting_siblings()) engine_.order().fail_overtaken(r);
+    engine_.order().may_have_run(r);
     engine_.fail(r, why, why == errc::protocol_error ? executed::unknown : executed::yes);
 }
 
 void request_recovery::unsent(request& r, const error& why) noexcept {
-    late_number none{};
     const routing::loss loss{
         .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.wire_size()};
-    const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
-    engine_.proceed(r, [&] { lost(r, loss, end, none); });
+    const connection_end end{.why = why, .node = routing::no_node, .since = {}, .by_server = true};
+    engine_.proceed(r, [&] { lost(r, loss, end); });
 }
 
 std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<const casualty> all) const {
@@ -274,10 +272,11 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
         if (!c.sent) continue;
         const request& r = *c.who;
         const bool allowed = r.own().repeatable();
-        const bool written_after = engine_.order().may_have_been_overtaken(r);
+        const auto later = engine_.order().overtakers_of(r);
+        const bool lacks_record = later.has(routing::overtaker::sibling);
+        const bool written_after = lacks_record || later.has(routing::overtaker::sibling_with_record);
         auto again = routing::second_run_of(r.facts());
-        const bool fails_alone = written_after && !allowed && again == routing::second_run::reads &&
-                                 !r.order.caller->timed_out_without_record;
+        const bool fails_alone = written_after && !allowed && again == routing::second_run::reads && !lacks_record;
         if (written_after && !fails_alone && again != routing::second_run::skipped) again = routing::second_run::shows;
         sent.push_back({.caller = r.order.caller,
                         .slot = routing::order_key_of(r.facts(), engine_.one_shard()),
@@ -290,36 +289,30 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
     return sent;
 }
 
+void request_recovery::closing(connection& c, const connection_end& how) noexcept {
+    engine_.fences().closing(c, how);
+}
+
 void request_recovery::lost(std::span<const casualty> all, const connection_end& how) noexcept {
     const auto avoids_repeats = [this](const casualty& c) {
         return !routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
     };
-    // Before one of them waits for a retry itself.
-    for (const casualty& c : all) {
-        if (!c.sent || !avoids_repeats(c)) continue;
-        may_have_passed_lost_script(engine_, *c.who);
-        if (c.who->has_waiting_siblings() && !c.who->facts().info->has(command_flags::readonly))
-            engine_.order().fail_overtaken(*c.who);
-    }
     std::vector<routing::unanswered> sent;
     try {
+        engine_.order().lost(all);
         sent = which_may_repeat(all);
     } catch (const std::bad_alloc&) {
         for (const casualty& c : all) engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
         return;
     }
     auto decided = sent.begin();
-    late_number late{};
-    // The server is asked until one second after the last deadline, so a command whose deadline passes ends with
-    // timed_out.
-    for (const casualty& c : all) late.until = std::max(late.until, c.who->deadline());
-    if (late.until < io::time_point::max() - 1s) late.until += 1s;
     for (const casualty& c : all) {
         routing::loss l{.sent = c.sent,
                         .cut_off = c.begun && how.by_server,
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->sent_size()};
+                        .bytes = c.who->sent_size(),
+                        .behind = static_cast<std::size_t>(&c - all.data())};
         if (c.sent && avoids_repeats(c)) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
@@ -327,15 +320,14 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
         }
         if (c.sent) ++decided;
         try {
-            lost(*c.who, l, how, late);
+            lost(*c.who, l, how);
         } catch (const std::bad_alloc&) {
             engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
         }
     }
 }
 
-void request_recovery::lost(request& r, const routing::loss& how, const connection_end& end, late_number& late) {
-    r.order.lacks_script = r.order.behind_lost_script = false;
+void request_recovery::lost(request& r, const routing::loss& how, const connection_end& end) {
     if (engine_.closed()) {
         engine_.fail(r, error{errc::client_closed, "the client was closed before the reply arrived"},
                      how.sent ? executed::unknown : executed::no);
@@ -367,22 +359,20 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         ++engine_.counters().retries;
         engine_.report().retried(r, end.why);
     }
-    if (!s.late) {
-        engine_.dispatcher().perform(r, s);
-        return;
+    if (s.late) {
+        r.order.may_arrive = true;
+        engine_.updater().want(io::clock::now());
+        // A request without a slot does not return to a primary that has been replaced.
+        const routing::node_id next = r.route.attempt.has_slot() ? primary_for(engine_, r) : from;
+        if (next == from && engine_.router().is_primary(from) && engine_.fences().refuses_repeat(r, from)) return;
     }
-    if (late.number == 0) late.number = late_writes_.add(end, late.until);
-    if (r.order.late_write != 0)
-        late_writes_.join(late.number, r.order.late_write);  // an earlier attempt may still arrive, too
-    r.order.late_write = late.number;
-    engine_.updater().want(io::clock::now());
-    if (engine_.order().gate(r, slot_order::origin::lost)) engine_.dispatcher().perform(r, s);
+    if (s.act == routing::action::finish || engine_.order().returned(r, request_order::returning::unharmed))
+        engine_.dispatcher().perform(r, s);
 }
 
 void request_recovery::repeat(request& r, const error& why) {
-    late_number none{};
-    const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
-    lost(r, {.sent = true, .bytes = r.wire_size()}, end, none);
+    const connection_end end{.why = why, .node = routing::no_node, .since = {}, .by_server = true};
+    lost(r, {.sent = true, .bytes = r.wire_size()}, end);
 }
 
 // Nothing has failed for the request: it only wanted to be faster than on the shared connection.
@@ -393,6 +383,7 @@ void request_recovery::leave_detour(request& r) {
 }
 
 void request_recovery::put_off(request& r) {
+    if (!engine_.order().returned(r, request_order::returning::unharmed)) return;
     engine_.dispatcher().perform(
         r, {.act = routing::action::wait, .own_reason = true, .delay = engine_.settings().max_retry_delay});
 }
@@ -407,8 +398,12 @@ bool request_recovery::held_back(request& r) {
     const bool is_leaving = engine_.of_service() && engine_.router().status(node).is_leaving();
     // A WAIT may be queued behind it.
     if (is_leaving) hooks::sent_again(engine_, r, node, {.act = routing::action::wait});
-    if (!engine_.order().gate(r, slot_order::origin::connection_ready)) return true;
-    return is_leaving && engine_.gate().keeps_for_successor(r, node);
+    const bool waits = !engine_.order().gate(r, request_order::origin::connection_ready) ||
+                       (is_leaving && engine_.gate().keeps_for_successor(r, node));
+    if (!waits && !engine_.fences().holds(r, node)) return false;
+    // Later requests may still be queued where it comes from.
+    if (engine_.order().returned(r, request_order::returning::unharmed) && !waits) start_again(r);
+    return true;
 }
 
 void request_recovery::no_memory(request& r, executed ran) noexcept {

@@ -8,8 +8,6 @@
 #include <vector>
 
 #include "client/connection/connection_events.hpp"
-#include "client/engine/order/abandoned_writes.hpp"
-#include "client/engine/order/late_writes.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -25,14 +23,12 @@ class request_recovery final : public request_events {
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool held_back(request& r) override;
     void unsent(request& r, const error& why) noexcept override;
+    void closing(connection& c, const connection_end& how) noexcept override;
     void lost(std::span<const casualty> all, const connection_end& how) noexcept override;
     void unreadable(request& r, const error& why) noexcept override;
     void no_memory(request& r, executed ran) noexcept override;
     [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override;
     [[nodiscard]] bool may_be_retried(const request& r) const noexcept override;
-
-    [[nodiscard]] abandoned_writes& abandoned() noexcept { return abandoned_; }
-    [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
 
     /// Sends a write again that has run, since its confirmation has failed.
     void repeat(request& r, const error& why);
@@ -43,29 +39,22 @@ class request_recovery final : public request_events {
 
   private:
     [[nodiscard]] bool is_at_wrong_server(const connection& on, const routing::redirect& said, std::string_view text);
-    // The number in late_writes_ for all requests of one lost connection. Requested when the first of them needs it.
-    struct late_number {
-        std::uint32_t number = 0;
-        io::time_point until{};
-    };
-
     // The request gets the state that it would have if it had been tracked from its start.
     // @param read  what plain_features::choose() has noted in it
     void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
     [[nodiscard]] routing::redirect read_refusal(const request& r, std::string_view text, retry_on retries);
     void note_move(const routing::redirect& said);
+    [[nodiscard]] bool keeps_its_place(request& r, const routing::step& s);
     void go_on_after(request& r, const routing::redirect& said, routing::node_id from, const routing::step& s);
     // Sends a wrapped command again, without counting a retry.
     void start_over(request& r, std::string_view text, bool in_order);
     void lost_by_proxy(request& r, std::string_view text);
     // One entry for each request that was sent.
     [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;
-    void lost(request& r, const routing::loss& how, const connection_end& end, late_number& late);
+    void lost(request& r, const routing::loss& how, const connection_end& end);
     void leave_detour(request& r);
 
     engine& engine_;
-    abandoned_writes abandoned_;
-    late_writes late_writes_;
     internal_query primary_question_;  // see routing/retry/primary_question.hpp
 };
 

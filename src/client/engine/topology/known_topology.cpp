@@ -120,39 +120,10 @@ void known_topology::edited(bool is_new) {
     hooks::topology_edited(engine_, is_new);
 }
 
-void known_topology::note_departures(bool unsent_return) {
+void known_topology::note_departures() {
     for (const auto& d : engine_.router().take_departures()) {
-        connection* const c = engine_.nodes().shared_connection(d.from);
-        hooks::slots_left(engine_, d.from, c);
-        if (!engine_.has_waiters()) hold_later_calls(d.from, d.slots, unsent_return);
-        const side_channel* const side = engine_.nodes().side_channel_to(d.from);
-        if (side != nullptr && side->progress_now().in_flight != 0)
-            engine_.order().slots_left(engine_.nodes().side_source(d.from), d.slots, engine_.counters().commands);
-        if (c == nullptr || (c->backlog() == 0 && c->limit().waiting().empty())) continue;
-        engine_.order().slots_left(c->shared_from_this(), d.slots, engine_.counters().commands);
-    }
-}
-
-// The node will redirect the commands that it still has for these slots. Later calls must not reach the new node first.
-void known_topology::hold_later_calls(routing::node_id from, const routing::slot_set& slots, bool unsent_return) {
-    routing::key_marks keys;
-    const auto note = [&](const request& r) {
-        const routing::order_key slot = r.route.attempt.ordered_by();
-        if (r.keeps_order_with_calls() && (slot == routing::every_slot || slots.has(slot))) keys.add(slot);
-    };
-    const auto hold = [&](slot_order::source on) {
-        if (keys.meets(routing::every_slot))
-            engine_.order().hold_until_answered(std::move(on), std::exchange(keys, {}), engine_.counters().commands);
-    };
-    if (connection* const c = engine_.nodes().shared_connection(from)) {
-        c->for_each_request(note);
-        hold(c->shared_from_this());
-    }
-    if (const side_channel* const side = engine_.nodes().side_channel_to(from)) {
-        side->for_each_unanswered([&](const request& r) {
-            if (!unsent_return || !r.is_held(send_progress::on_its_way) || r.route.asking) note(r);
-        });
-        hold(engine_.nodes().side_source(from));
+        hooks::slots_left(engine_, d.from, engine_.nodes().shared_connection(d.from));
+        engine_.order().slots_left(d.from);
     }
 }
 
@@ -174,7 +145,7 @@ void known_topology::report_soon() {
 
 void known_topology::follow_change(bool reports_now) {
     edited(true);
-    note_departures(true);
+    note_departures();
     why_no_map_.reset();
     if (engine_.report().active() && updater_->reports_topology()) reports_now ? report() : report_soon();
     leave_former_nodes();

@@ -55,8 +55,7 @@ class known_topology final : private timed {
     /// Something in the router's topology was edited: discards the copy for users, and tells the features.
     void edited(bool is_new = false);
     /// Slots may have left their nodes with that edit.
-    /// @param unsent_return  hooks::topology_changed() follows, so side channels give back what they have not sent
-    void note_departures(bool unsent_return = false);
+    void note_departures();
     /// There is no topology.
     /// @param may_pass  the problem may be temporary: commands wait for a topology until their deadlines
     void missing(const error& why, bool may_pass = false);
@@ -76,7 +75,6 @@ class known_topology final : private timed {
     void report_soon();
     void on_due(io::time_point /*now*/) override { report(); }
     void leave_former_nodes();
-    void hold_later_calls(routing::node_id from, const routing::slot_set& slots, bool unsent_return);
 
     engine& engine_;
     bool replicas_wanted_;

@@ -10,7 +10,7 @@ namespace valkeyxx::clients {
 namespace {
 
 [[gnu::always_inline]] inline bool requests_wait_in(engine& e) noexcept {
-    return e.limits().has_waiting() || e.order().has_barriers() || e.gate().has_waiting() || hooks::has_waiting(e);
+    return e.limits().has_waiting() || e.order().has_woken() || e.gate().has_waiting() || hooks::has_waiting(e);
 }
 
 }  // namespace
@@ -20,7 +20,7 @@ bool flusher::has_waiting() const noexcept {
 }
 
 [[gnu::noinline]] bool flusher::can_resume() const noexcept {
-    return engine_.limits().can_admit() || engine_.order().can_pass_barriers() || engine_.gate().can_resume() ||
+    return engine_.limits().can_admit() || engine_.order().has_woken() || engine_.gate().can_resume() ||
            hooks::can_resume(engine_);
 }
 
@@ -52,7 +52,7 @@ void flusher::write_all() noexcept {
 }
 
 [[gnu::noinline]] void flusher::resume() noexcept {
-    engine_.order().pass_barriers();
+    engine_.order().resume();
     engine_.gate().resume();
     hooks::resume(engine_);
     engine_.limits().admit_waiting();

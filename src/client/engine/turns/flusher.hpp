@@ -13,7 +13,7 @@ class flusher {
     /// Connections add themselves to it.
     [[nodiscard]] flush_queue& queue() noexcept { return dirty_; }
     [[nodiscard]] bool empty() const noexcept { return dirty_.empty(); }
-    /// Whether requests wait for room, for a barrier, for the limit of a node, or in a feature.
+    /// Whether requests wait for room, for the limit of a node or in a feature, or have been woken.
     [[nodiscard]] bool has_waiting() const noexcept;
     /// Whether one of them can go on, since replies have arrived.
     [[nodiscard]] bool can_resume() const noexcept;

@@ -1,0 +1,430 @@
+#include "client/engine/order/request_order.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <memory>
+#include <new>
+#include <utility>
+
+#include "client/connection/wrapped_command.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/order/request_traits.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+using routing::call_order;
+using routing::no_node;
+using routing::no_slot;
+
+error not_retried(const error& why) noexcept try {
+    return error{{.code = why.which(),
+                  .text = why.text() + " (not retried, since a later command of its caller may have run)",
+                  .server_code = std::string{why.server_code()}}};
+} catch (const std::bad_alloc&) {
+    return why;
+}
+
+// A script has the facts of a read only if all its commands read.
+bool may_write(const request& r) noexcept {
+    return r.is_wrapped() ? !r.facts().info->has(command_flags::readonly) : !can_read_again(r);
+}
+
+wait_reason reason_at(const routing::router& router, routing::node_id node) noexcept {
+    if (node == no_node) return wait_reason::topology;
+    const routing::node_status& status = router.status(node);
+    if (status.state() == node_state::unreachable) return wait_reason::unreachable;
+    if (status.state() == node_state::refusing) return wait_reason::refusing;
+    if (status.is_leaving()) return wait_reason::successor;
+    return status.limit().is_overloaded() ? wait_reason::limit : wait_reason::earlier;
+}
+
+}  // namespace
+
+void order_entry::on_due(io::time_point /*now*/) noexcept {
+    owner_.release(*this);
+    owner_.resume();
+}
+
+request_order::request_order(engine& e) noexcept : engine_{e}, topology_{e} {}
+
+// --- entries ---
+
+order_entry& request_order::entry_of(request& r) {
+    const bool is_new = r.order.entry == nullptr;
+    if (is_new) {
+        r.order.entry = std::make_unique<order_entry>(*this, r).release();  // until ended()
+        r.order.entry->calm_since = changes_;
+        r.at_end.add(on_end::tell_order);
+        ++entries_;
+    }
+    order_entry& e = *r.order.entry;
+    // A server may correct the keys that the client has guessed.
+    if (const routing::order_key slot = order_key_of(engine_, r); is_new || slot != e.enrolled) {
+        const auto traits = describe(engine_, r, claims_);
+        calls_.enrol(e, r.number(), claims_, traits);
+        e.enrolled = slot;
+    }
+    if (e.enrolled < no_slot) slots_.insert(e.enrolled);
+    return e;
+}
+
+// For a request that is on its way, or has just left its connection.
+order_entry& request_order::enrol_sent(request& r) {
+    const bool is_new = r.order.entry == nullptr || !r.order.entry->has_joined();
+    order_entry& e = entry_of(r);
+    if (!is_new) return e;
+    const bool has_reply = r.is_held(send_progress::answered);
+    const bool has_no_room = r.is_held(send_progress::unsent) && r.waited.reason == wait_reason::room;
+    calls_.is_at(e,
+                 has_reply     ? routing::call_stage::confirming
+                 : has_no_room ? routing::call_stage::queued
+                               : routing::call_stage::sent,
+                 {.node = has_no_room ? r.wire.on->node() : r.route.attempt.at()});
+    return e;
+}
+
+void request_order::ended(request& r) noexcept {
+    r.at_end.remove(on_end::tell_order);
+    const std::unique_ptr<order_entry> e{std::exchange(r.order.entry, nullptr)};
+    r.order.overtakers = e->now().overtakers;
+    calls_.leave(*e);
+    --entries_;
+    if (e->calm_since == changes_ || --troubled_ != 0) return;
+    watched_.clear();
+    slots_.clear();
+}
+
+void request_order::note_trouble(order_entry& e) noexcept {
+    if (std::exchange(e.calm_since, 0) == changes_) ++troubled_;
+}
+
+void request_order::note_change() noexcept {
+    ++changes_;
+    troubled_ = entries_;
+}
+
+bool request_order::is_watched(const request& r, routing::node_id node) const noexcept {
+    if (troubled_ == 0) return false;
+    return engine_.one_shard() || (node < watched_.size() && watched_[node]) || slots_.has(r.route.attempt.slot());
+}
+
+// The node is not searched again before these requests have left, so the search costs each of them once.
+void request_order::watch(routing::node_id node) {
+    if (node == no_node || (node < watched_.size() && watched_[node])) return;
+    try {
+        engine_.nodes().for_each_request(node, [this](request& r) {
+            if (order_key_of(engine_, r) != no_slot) enrol_sent(r);
+        });
+    } catch (const std::bad_alloc&) {
+        note_change();
+        throw;
+    }
+    note_change();
+    if (troubled_ == 0) return;
+    if (node >= watched_.size()) watched_.resize(node + std::size_t{1});
+    watched_[node] = true;
+}
+
+// --- the gate ---
+
+bool request_order::passes(request& r, origin from, const routing::step& next) {
+    assert(r.where() == request::place::nowhere);
+    if (from <= origin::resumed) {
+        if (r.facts().route == key_route::unlisted) engine_.dispatcher().look_up_ahead(r);
+        if (topology_.keeps_behind(r)) return false;
+        if (routing::asks_for_replicas(r.facts()) && retries_.holds_earlier_for(retry_queue::fence, r)) {
+            wait_in(retry_queue::fence, r, no_node);  // WAIT has to count for those writes
+            return false;
+        }
+    }
+    // The retry queue must not grow beyond the limits of a shard.
+    if (from == origin::submitted && engine_.limits().is_kept_by_retries(r)) return false;
+    if (!keeps_order(r, from, next)) return false;
+    return from != origin::resumed || !engine_.limits().waits_behind_others(r);
+}
+
+bool request_order::keeps_order(request& r, origin from, const routing::step& next) {
+    if (order_key_of(engine_, r) == no_slot) {
+        if (r.order.entry != nullptr) ended(r);
+        return true;
+    }
+    const bool has_node = from >= origin::routed;
+    const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
+    const routing::intent wish = intent_of(engine_, r, way_of(r, node, next.asking));
+    const bool is_usual = wish.way.kind == routing::way_kind::shared;
+    const bool meets_records = may_meet_records(r, wish);
+    if (r.order.entry == nullptr && is_usual && !meets_records && !is_watched(r, node)) return true;
+    if (meets_records || wish.way.kind == routing::way_kind::alone) watch(node);
+    order_entry& e = entry_of(r);
+    if (!is_usual) note_trouble(e);
+    if (e.awaits_verdict() && !survives_verdict(e)) return false;
+    if (!e.awaits_verdict() && calls_.may_send(e, wish)) return true;
+    if (has_node) r.route.attempt.not_sent();
+    e.asked = next.asking ? node : no_node;
+    retries_.add(e, primary_for(engine_, r));
+    note_trouble(e);
+    r.waited.reason = reason_at(engine_.router(), r.order.waits_for);
+    return false;
+}
+
+// Calls with records are not enrolled while all is well. The request may have to wait for one of them all the same.
+bool request_order::may_meet_records(const request& r, const routing::intent& next) const {
+    if (once_.empty()) return false;
+    if (r.has_caller() && once_.may_precede_sibling(r)) return true;
+    return next.records != routing::behind_records::follows &&
+           std::ranges::any_of(likely_keys_of(r), [&](routing::key_id key) { return once_.has(key, next.records); });
+}
+
+// False: the request has ended. Otherwise it may go on, or still awaits its verdict.
+bool request_order::survives_verdict(order_entry& e) noexcept {
+    request& r = e.who;
+    call_order::verdict found = calls_.judge(e);
+    if (found == call_order::verdict::overtaken && (r.may_have_record() || !r.route.last_error)) {
+        if (r.route.last_error) r.wrapped()->limit_to_record(not_retried(*r.route.last_error));
+        calls_.set_overtakers(e, {});
+        found = calls_.judge(e);
+    }
+    if (found == call_order::verdict::goes_on) e.early_reply.reset();
+    if (found == call_order::verdict::goes_on || found == call_order::verdict::open) return true;
+    if (r.is_held_by(retries_)) retries_.remove(r);
+    if (found == call_order::verdict::first_reply) {
+        const std::unique_ptr<value> reply = std::move(e.early_reply);
+        engine_.finished(r, nullptr);
+        r.on_reply(*reply);
+    } else if (found == call_order::verdict::in_doubt) {
+        const error why = base::brief_error(errc::connection_lost, "it ran while an earlier write was in doubt");
+        engine_.fail(r, not_retried(why), executed::unknown);
+    } else {
+        engine_.fail(r, not_retried(*r.route.last_error), executed::no);
+    }
+    return false;
+}
+
+// --- waiting ---
+
+void request_order::wait_until(request& r, io::time_point until, bool own_reason) {
+    order_entry& e = entry_of(r);
+    retries_.add(e, primary_for(engine_, r));
+    engine_.timers().add(e, until);
+    hold(e, own_reason);
+    r.waited.reason = wait_reason::retry;
+}
+
+void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
+    order_entry& e = entry_of(r);
+    retries_.add(e, node, line);
+    hold(e, false);
+    r.waited.reason = line == retry_queue::successor ? wait_reason::successor
+                      : line == retry_queue::fence   ? wait_reason::earlier
+                      : line == retry_queue::lookup  ? wait_reason::retry
+                                                     : reason_at(engine_.router(), node);
+}
+
+void request_order::wait_for_lookup(request& r, io::time_point until) {
+    wait_in(retry_queue::lookup, r, primary_for(engine_, r));
+    engine_.timers().add(*r.order.entry, until);
+}
+
+void request_order::hold(order_entry& e, bool own_reason) noexcept {
+    e.asked = no_node;
+    note_trouble(e);
+    calls_.waits(e, own_reason);
+}
+
+void request_order::waits_for_room(request& r, routing::node_id node) {
+    if (order_key_of(engine_, r) == no_slot || (r.order.entry == nullptr && !is_watched(r, node))) return;
+    calls_.is_at(entry_of(r), routing::call_stage::queued, {.node = node});
+}
+
+void request_order::resume() noexcept {
+    if (std::exchange(is_resuming_, true)) return;
+    while (calls_.has_woken()) {
+        auto& e = static_cast<order_entry&>(calls_.take_woken());
+        request& r = e.who;
+        if (!r.is_held_by(retries_) || (e.awaits_verdict() && !survives_verdict(e))) continue;
+        if (!e.awaits_verdict() && !e.has_own_reason()) engine_.proceed(r, [&] { go_on(e); });
+    }
+    is_resuming_ = false;
+}
+
+void request_order::go_on(order_entry& e) {
+    request& r = e.who;
+    retries_.remove(r);
+    if (e.asked == no_node) {
+        if (gate(r, origin::resumed)) engine_.dispatcher().route(r);
+        return;
+    }
+    r.route.attempt.was_sent_to(e.asked);
+    engine_.dispatcher().perform(
+        r, {.act = routing::action::send, .asking = true, .apart = r.route.attempt.is_suspect(), .node = e.asked});
+}
+
+void request_order::release(order_entry& e) noexcept {
+    e.in_line.unlink();
+    timer_queue::remove(e);
+    calls_.wake(e);
+}
+
+void request_order::release_first_in(routing::node_id line) noexcept {
+    release(*retries_.first_in(line));
+    resume();
+}
+
+void request_order::wake_line(routing::node_id line) noexcept {
+    while (order_entry* const e = retries_.first_in(line)) release(*e);
+}
+
+void request_order::release_line(routing::node_id line) noexcept {
+    wake_line(line);
+    resume();
+}
+
+void request_order::release_all_for(routing::node_id node) noexcept {
+    retries_.for_each_of(node, [&](order_entry& e) {
+        if (!e.has_own_reason() || e.is_in(node)) release(e);
+    });
+    resume();
+}
+
+bool request_order::has_moved(const order_entry& e) const noexcept {
+    const routing::attempt& tried = e.who.route.attempt;
+    if (tried.ordered_by() == no_slot || e.is_in(retry_queue::successor)) return false;
+    return primary_for(engine_, e.who) != e.who.order.waits_for;
+}
+
+void request_order::release_moved() noexcept {
+    retries_.for_each([this](order_entry& e) {
+        if (!e.scheduled() && has_moved(e)) release(e);
+    });
+    resume();
+}
+
+void request_order::release_all() noexcept {
+    retries_.for_each([this](order_entry& e) {
+        const routing::attempt& tried = e.who.route.attempt;
+        const bool has_choice = tried.ordered_by() == no_slot || tried.reads();
+        if (e.scheduled() || has_moved(e) || (has_choice && !e.is_in(retry_queue::successor))) release(e);
+    });
+    resume();
+}
+
+request& request_order::take_first(retry_queue::group& from) noexcept {
+    request& r = from.front().who;
+    retries_.remove(r);
+    return r;
+}
+
+void request_order::fail_all(const error& why) noexcept {
+    retry_queue::group all;
+    retries_.for_each([&all](order_entry& e) { retry_queue::splice(e, all); });
+    while (!all.empty()) engine_.fail(take_first(all), why, executed::no);
+}
+
+void request_order::stop_waiting_for_topology(const error& why) noexcept {
+    while (request* const r = topology_.take_first()) engine_.fail(*r, why, executed::no);
+}
+
+// --- what happens to requests that were sent ---
+
+void request_order::slots_left(routing::node_id from) {
+    if (engine_.has_waiters() && callers_ == 0) return;
+    watch(from);
+    note_change();
+}
+
+void request_order::doubt_scripts_on(connection& c) {
+    if (engine_.has_waiters() && callers_ == 0) return;
+    watch(c.node());
+    c.for_each_in_flight([&](request& r) {
+        if (r.order.entry == nullptr || (r.facts().how != handling::script && !r.is_wrapped())) return;
+        calls_.is_at(*r.order.entry, routing::call_stage::sent, {.node = c.node(), .kind = routing::way_kind::alone});
+        note_trouble(*r.order.entry);
+    });
+}
+
+void request_order::lost(std::span<const casualty> all) {
+    if (engine_.closed()) return;
+    for (const casualty& c : all) {
+        if (order_key_of(engine_, *c.who) == no_slot) continue;
+        enrol_sent(*c.who);
+        const bool repeats_anyway = routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
+        if (c.sent && may_write(*c.who) && !repeats_anyway) may_have_run(*c.who);
+    }
+}
+
+bool request_order::returned(request& r, returning how, const request* in_place_of) {
+    if (order_key_of(engine_, r) == no_slot) return true;
+    order_entry& e = enrol_sent(r);
+    note_trouble(e);
+    watch(r.route.attempt.at());
+    calls_.returned(e, how == returning::strictly, r.is_wrapped() && !r.may_have_run_before() && !r.order.named);
+    const auto overtakers = overtakers_of(in_place_of != nullptr ? *in_place_of : r);
+    calls_.set_overtakers(e, how != returning::unharmed ? overtakers : decltype(overtakers){});
+    if (r.is_held_by(retries_)) calls_.wake(e);
+    return !routing::is_overtaken(e.now()) || survives_verdict(e);
+}
+
+bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
+    order_entry& e = *r.order.entry;
+    if (!calls_.has_calls_without_verdict() || is_refusal(r, reply)) return false;
+    if (reply.is_error() || !can_read_again(r)) {
+        may_have_run(r);
+        return false;
+    }
+    if (!calls_.has_run_early(e)) return false;
+    e.early_reply = std::make_unique<value>(reply);
+    if (r.facts().how == handling::cached) engine_.cache()->forget_request(r.bytes());
+    retries_.add(e, primary_for(engine_, r));
+    if (r.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(r, nullptr);
+    r.route.attempt.runs_again();
+    r.waited.reason = wait_reason::earlier;
+    hold(e, false);
+    return true;
+} catch (const std::bad_alloc&) {
+    may_have_run(r);
+    return false;
+}
+
+void request_order::may_have_run(const request& r) noexcept {
+    if (r.order.entry != nullptr) calls_.overtakes(*r.order.entry, call_order::outcome::has_run);
+}
+
+void request_order::given_up(request& r) noexcept try {
+    if (!may_write(r)) return;
+    const bool repeats_anyway = engine_.settings().repeat == repeat_policy::at_least_once;
+    if (caller* const whose = r.order.caller; whose != nullptr && !repeats_anyway) {
+        whose->given_up = std::max(whose->given_up, r.number());
+        whose->given_up_without_record = whose->given_up_without_record || !r.is_wrapped();
+    }
+    if (order_key_of(engine_, r) == no_slot) return;
+    order_entry& e = enrol_sent(r);
+    watch(r.route.attempt.at());
+    calls_.overtakes(e, repeats_anyway ? call_order::outcome::given_up_by_key : call_order::outcome::given_up);
+} catch (const std::bad_alloc&) {
+    unknown_write_ = std::max(unknown_write_, r.number());
+    may_have_run(r);
+}
+
+void request_order::awaits_replicas(const request& r) noexcept {
+    if (r.order.entry != nullptr)
+        calls_.is_at(*r.order.entry, routing::call_stage::confirming, {.node = r.route.attempt.at()});
+}
+
+base::flag_set<routing::overtaker> request_order::overtakers_of(const request& r) const noexcept {
+    auto all = r.order.entry != nullptr ? r.order.entry->now().overtakers : r.order.overtakers;
+    // The slots of these writes are not known, so each counts for a read from a replica.
+    if (r.has_caller() && r.route.attempt.reads() && r.number() < r.order.caller->given_up) {
+        all.add(r.order.caller->given_up_without_record ? routing::overtaker::sibling
+                                                        : routing::overtaker::sibling_with_record);
+    }
+    if (r.number() < unknown_write_) {
+        all.add(routing::overtaker::call);
+        if (r.has_caller()) all.add(routing::overtaker::sibling);
+    }
+    return all;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,119 @@
+#include "client/engine/order/request_traits.hpp"
+
+#include <algorithm>
+
+#include "client/connection/wrapped_command.hpp"
+#include "client/engine/engine.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/retry/program_error.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+bool only_reads(const request& r) noexcept {
+    return !r.is_wrapped() && r.facts().info->has(command_flags::readonly);
+}
+
+bool must_not_be_undone(const request& r) noexcept {
+    return r.is_confirmed() && routing::harmful_twice(r.facts()) && !r.own().repeatable();
+}
+
+routing::behind_records records_before(engine& e, const request& r) noexcept {
+    using enum routing::behind_records;
+    if (r.is_wrapped() || !is_among_calls(e, r)) return follows;
+    // A write that has lost a connection may be repeated on one of its own, where a cached read would pass it.
+    if (r.order.follows_write) return r.route.last_error ? awaits_all : follows;
+    if (!routing::may_be_replicated(r.facts())) return follows;
+    if (r.order.without_record || e.order().once_calls().holds_writes()) return awaits_all;
+    return e.runs_once() ? awaits_confirmed : follows;
+}
+
+}  // namespace
+
+// The calls of threads have no order, and a pattern waits for each reply.
+bool is_among_calls(const engine& e, const request& r) noexcept {
+    return !e.has_waiters() && !r.facts().info->has(command_flags::of_pattern) && r.leases() == nullptr &&
+           !r.own().apart();
+}
+
+routing::order_key order_key_of(const engine& e, const request& r) noexcept {
+    const bool has_order = r.route.attempt.is_ordered() && (r.has_caller() || is_among_calls(e, r));
+    return has_order ? r.route.attempt.ordered_by() : routing::no_slot;
+}
+
+std::vector<routing::key_id> likely_keys_of(const request& r) {
+    if (r.is_wrapped()) return {r.wrapped()->keys().begin(), r.wrapped()->keys().end()};
+    std::vector<routing::key_id> keys = routing::likely_keys_of(r.facts(), r.bytes());
+    std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+    return keys;
+}
+
+base::flag_set<routing::call_trait> describe(const engine& e, const request& r, std::vector<routing::claim>& claims) {
+    using enum routing::call_trait;
+    base::flag_set<routing::call_trait> traits;
+    const routing::order_key slot = order_key_of(e, r);
+    claims.clear();
+    if (slot == routing::no_slot) return traits;
+    const bool among_calls = is_among_calls(e, r);
+    std::vector<routing::key_id> keys;
+    if (among_calls) keys = r.is_wrapped() ? likely_keys_of(r) : routing::keys_named_by(r.facts(), r.bytes());
+    // A command of a module may use other keys than it declares.
+    traits.set(names_keys,
+               !keys.empty() && !(slot == routing::every_slot && r.facts().info->has(command_flags::module)));
+    if (among_calls && keys.empty()) keys = likely_keys_of(r);
+    routing::claims_of({.caller = r.order.caller,
+                        .slot = slot,
+                        .one_shard = e.one_shard(),
+                        .among_calls = among_calls,
+                        .keys = keys,
+                        .names_keys = traits.has(names_keys),
+                        .is_shared = r.wants(demand::for_group) && !r.has_caller() && !keys.empty()},
+                       claims);
+    traits.set(reads, only_reads(r));
+    traits.set(recorded, r.is_wrapped());
+    traits.set(confirmed, r.is_wrapped() && r.is_confirmed());
+    traits.set(spans_slots, slot == routing::every_slot);
+    return traits;
+}
+
+routing::node_id primary_for(const engine& e, const request& r) noexcept {
+    if (r.route.attempt.ordered_by() == routing::every_slot) return e.router().primary(0);  // there is only one
+    return r.route.attempt.has_slot() ? e.router().primary(r.route.attempt.slot()) : routing::no_node;
+}
+
+// After TRYAGAIN, the node may refuse the command again, and run the next one of its caller.
+routing::way_to_node way_of(const request& r, routing::node_id node, bool asking) noexcept {
+    using enum routing::way_kind;
+    const bool is_alone = r.route.attempt.is_suspect() || (r.has_caller() && r.route.attempt.was_split());
+    return {.node = node, .kind = is_alone ? alone : asking ? asked : shared};
+}
+
+routing::intent intent_of(engine& e, const request& r, routing::way_to_node way) noexcept {
+    routing::intent next{.way = way, .follows_write = r.order.follows_write, .records = records_before(e, r)};
+    next.awaits_replicas = next.records != routing::behind_records::follows && must_not_be_undone(r);
+    if (only_reads(r) && !r.order.follows_write && way.node != routing::no_node) {
+        const routing::node_status& status = e.router().status(way.node);
+        next.passes_writes = status.refuses_only_writes() || status.is_leaving();
+    }
+    return next;
+}
+
+bool can_read_again(const request& r) noexcept {
+    return routing::second_run_of(r.facts()) == routing::second_run::reads;
+}
+
+bool is_refusal(const request& r, reply_view reply) {
+    if (!reply.is_error()) return r.is_wrapped() && r.wrapped()->refusal_in(reply);
+    if (r.is_wrapped() && r.wrapped()->is_refusal(reply.text())) return true;
+    // The error of EXEC is only a consequence of that of a command.
+    if (r.wire.transaction && r.wire.transaction->refusal) return !r.wire.transaction->multi_refused;
+    return routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
+}
+
+bool must_not_run_late(const engine& e, const request& r) noexcept {
+    return e.runs_once() && !r.is_wrapped() && must_not_be_undone(r);
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,264 @@
+#include "client/engine/order/write_fences.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <new>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+#include "routing/own_queries.hpp"
+#include "routing/retry/repeat_rule.hpp"
+#include "topology/node_facts.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+// How often the exclusive connections with writes that were given up are looked at.
+constexpr std::chrono::milliseconds between_fence_checks{100};
+// TCP has given up a closed connection long before.
+constexpr std::chrono::minutes longest_fence{30};
+
+// A command that blocks has no order, and may be given up at any time.
+bool is_write(const request& r) noexcept {
+    return r.is_from_user() && routing::may_have_effect(r.facts()) && r.facts().how != handling::blocks;
+}
+
+bool may_be_repeated_late(const request& r) noexcept {
+    const routing::second_run again = routing::second_run_of(r.facts());
+    const bool is_repeatable = r.facts().repeatable || r.own().repeatable();
+    return is_repeatable && again != routing::second_run::reads && again != routing::second_run::skipped;
+}
+
+}  // namespace
+
+bool write_fences::fence::is_answered() const noexcept {
+    const auto c = on.open();
+    return !c || writes.are_answered(c->oldest()) || c->in_flight() == 0;
+}
+
+auto write_fences::find(const connection& on) noexcept -> position {
+    return std::ranges::find_if(all_, [&on](const fence& f) { return f.on.is(on); });
+}
+
+auto write_fences::fence_of(connection& on) -> fence& {
+    if (const auto known = find(on); known != all_.end()) {
+        if (known->is_answered()) known->writes = {};
+        return *known;
+    }
+    const auto old = io::clock::now() - longest_fence;
+    all_.remove_if([old](const fence& f) { return f.now == state::closed && f.close_at < old; });
+    nodes_.try_emplace(on.node());
+    all_.push_back({.on = connection_mark{on},
+                    .node = on.node(),
+                    .client_id = on.client_id(),
+                    .ready_at = on.ready_at(),
+                    .run_id = on.greeting().run_id()});
+    return all_.back();
+}
+
+// The requests are routed at the end of the turn, since a connection may be on the stack.
+void write_fences::lift(position f) noexcept {
+    const routing::node_id node = f->node;
+    const bool has_held = f->now != state::shared;
+    all_.erase(f);
+    if (!has_held || engine_.closed()) return;
+    engine_.health().review(node);
+    engine_.order().wake_line(retry_queue::fence);
+}
+
+// --- connections that are open ---
+
+bool write_fences::given_up(const request& r, giving_up why) noexcept try {
+    connection& on = *r.wire.on;
+    if (!is_write(r)) return on.has_one_user() && r.terms().like_shared && keeps_open(on);
+    fence& f = fence_of(on);
+    f.writes.add(routing::keys_reached_by(r.facts()), r.position);
+    if (!on.has_one_user() || !r.terms().like_shared) return false;  // a session's connection is closed next
+    const auto now = io::clock::now();
+    if (std::exchange(f.now, state::exclusive) != state::exclusive) f.last_started = engine_.counters().commands;
+    f.holds_reads = true;
+    f.close_at = now + engine_.settings().connect_timeout;
+    if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
+    engine_.health().review(on.node());
+    if (why == giving_up::expired) engine_.updater().want(now);  // a silent node may have been replaced
+    return true;
+} catch (const std::bad_alloc&) {
+    has_gap_ = true;
+    return false;
+}
+
+// The connection counts until it has answered everything.
+bool write_fences::keeps_open(const connection& on) noexcept {
+    const auto f = find(on);
+    if (f == all_.end() || f->now != state::exclusive || f->is_answered()) return false;
+    f->writes.add(routing::no_slot, on.next() - 1);
+    return true;
+}
+
+bool write_fences::precede(const command_facts& command) const noexcept {
+    return has_gap_ || std::ranges::any_of(all_, [&](const fence& f) {
+               return f.now == state::shared && f.writes.precede(routing::keys_reached_by(command)) && !f.is_answered();
+           });
+}
+
+void write_fences::answered(const connection& on) noexcept {
+    if (const auto f = find(on); f != all_.end()) lift(f);
+}
+
+void write_fences::on_due(io::time_point now) {
+    const auto is_due = [&](const fence& f) {
+        if (f.now != state::exclusive) return false;
+        const bool is_over = now >= f.close_at || !engine_.router().is_primary(f.node);
+        return f.is_answered() || (is_over && !f.on.open()->held() && !f.on.open()->is_read_directly());
+    };
+    for (auto f = std::ranges::find_if(all_, is_due); f != all_.end(); f = std::ranges::find_if(all_, is_due)) {
+        if (f->is_answered()) {
+            lift(f);
+        } else {
+            f->on.open()->fail(base::brief_error(errc::timed_out, "a write that was given up had no reply"));
+        }
+    }
+    if (std::ranges::any_of(all_, [](const fence& f) { return f.now == state::exclusive; }))
+        engine_.timers().add(*this, now + between_fence_checks);
+    engine_.order().resume();
+}
+
+// --- connections that end ---
+
+void write_fences::closing(connection& c, const connection_end& how) noexcept try {
+    if (const auto known = find(c); known != all_.end() && (how.by_server || known->is_answered())) lift(known);
+    if (how.by_server || engine_.closed()) return;
+    c.for_each_in_flight([&](const request& r) {
+        if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r)))
+            fence_of(c).writes.add(routing::keys_reached_by(r.facts()), r.position);
+    });
+    const auto f = find(c);
+    if (f == all_.end()) return;
+    f->now = state::closed;
+    f->close_at = io::clock::now();
+    engine_.order().wake_line(retry_queue::fence);  // The first of them has the server asked.
+    if (f->client_id != 0) return;                  // node_health reviews the node when the connection has ended.
+    cannot_close(c.node(),
+                 base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
+    lift(f);
+} catch (const std::bad_alloc&) {
+    unclosed_anywhere_ = engine_.counters().commands;
+}
+
+void write_fences::cannot_close(routing::node_id node, const error& why) noexcept {
+    nodes_.find(node)->second.unclosed = engine_.counters().commands;
+    if (!engine_.report().active() || std::exchange(has_warned_, true)) return;
+    engine_.report().tell(
+        &observer::happened,
+        {.name = "late_write_possible", .level = log_level::warning, .node = &engine_.router().at(node), .why = &why});
+}
+
+bool write_fences::refuses_repeat(request& r, routing::node_id node) noexcept {
+    if (!r.order.may_arrive) return false;
+    const auto at = nodes_.find(node);
+    if (r.number() > std::max(unclosed_anywhere_, at != nodes_.end() ? at->second.unclosed : 0)) return false;
+    try {
+        const error why{errc::connection_lost,
+                        "the connection was lost before the reply arrived; it is not repeated, since the first attempt "
+                        "may still reach the server; the last error was: " +
+                            r.route.last_error->text()};
+        engine_.fail(r, why, executed::unknown);
+    } catch (const std::bad_alloc&) {
+        engine_.no_memory(r, executed::unknown);
+    }
+    return true;
+}
+
+// --- later requests ---
+
+bool write_fences::stands_at(routing::node_id node) const noexcept {
+    return std::ranges::any_of(all_, [node](const fence& f) { return f.node == node && f.now != state::shared; });
+}
+
+bool write_fences::holds(const request& r, routing::node_id node) const noexcept {
+    return std::ranges::any_of(all_, [&](const fence& f) { return f.node == node && holds(f, r); });
+}
+
+bool write_fences::holds(const fence& f, const request& r) noexcept {
+    if (f.now == state::shared || (f.now == state::exclusive && r.number() <= f.last_started)) return false;
+    if (f.now != state::exclusive && r.order.may_arrive) return true;
+    const bool is_concerned =
+        f.holds_reads ? routing::is_same_on_any_connection(r.facts()) : routing::may_have_effect(r.facts());
+    return is_concerned && f.writes.precede(routing::keys_reached_by(r.facts()));
+}
+
+bool write_fences::looks_at(request& r, routing::node_id node) {
+    if (!r.is_from_user()) return false;
+    all_.remove_if([](const fence& f) { return f.now == state::shared && f.is_answered(); });
+    if (holds(r, node)) {
+        r.route.attempt.not_sent();
+        engine_.order().wait_in(retry_queue::fence, r, node);
+        ask_next(node);
+        return true;
+    }
+    if (engine_.nodes().connected(node, false)) ask_next(node);  // so that requests can be plain again
+    return refuses_repeat(r, node);
+}
+
+// One connection at a time. When its fence is lifted, the requests that wait come back for the next one.
+void write_fences::ask_next(routing::node_id node) {
+    const auto f = std::ranges::find_if(all_, [=](const fence& x) { return x.node == node && x.now == state::closed; });
+    if (f == all_.end()) return;
+    at_node& at = nodes_.find(node)->second;
+    if (at.query && at.query->under_way()) return;
+    routing::query list = routing::about_connections(command_id::client_list, {&f->client_id, 1});
+    if (!at.query)
+        at.query.emplace(engine_, node, routing::query{}, [this, node](const auto& answer) { told(node, answer); });
+    at.asked = command_id::client_list;
+    at.asked_at = io::clock::now();
+    f->now = state::asking;
+    at.query->ask(std::move(list), at.asked_at + engine_.settings().command_timeout);
+}
+
+// The address may lead to another server by now, and a server that has restarted uses the same IDs again.
+bool write_fences::is_listed(const fence& f, const at_node& at, reply_view list) {
+    const std::string& run_id = at.query->answered_on().greeting().run_id();
+    if (!run_id.empty() && !f.run_id.empty() && run_id != f.run_id) return false;
+    // Not the time of the answer, which the client may read much later than the server has written it.
+    const auto connected_for = std::chrono::floor<std::chrono::seconds>(at.asked_at - f.ready_at);
+    return topology::is_same_client(list, f.client_id, connected_for);
+}
+
+void write_fences::told(routing::node_id node, const result<reply_view>& answer) {
+    if (engine_.closed()) return;
+    const auto f = std::ranges::find_if(all_, [=](const fence& x) { return x.node == node && x.now == state::asking; });
+    const routing::query_outcome outcome = routing::outcome_of(answer);
+    if (outcome == routing::query_outcome::unreachable || outcome == routing::query_outcome::busy) {
+        // The requests are retried as if they had not reached the node themselves, and the next attempt asks again.
+        f->now = state::closed;
+        engine_.order().take_waiting_for(
+            node, [](const order_entry& e) { return e.is_in(retry_queue::fence); },
+            [&](request& r) { engine_.recovery().unsent(r, answer.error()); });
+        return engine_.order().wake_line(retry_queue::fence);
+    }
+    at_node& at = nodes_.find(node)->second;
+    const bool is_list = at.asked == command_id::client_list;
+    const auto is_expected = [is_list](value_kind kind) {
+        return is_list ? kind == value_kind::bulk_string || kind == value_kind::verbatim_string
+                       : kind == value_kind::integer;
+    };
+    if (!answer) {
+        cannot_close(node, answer.error());
+    } else if (!is_expected(answer->kind())) {
+        cannot_close(node, base::brief_error(errc::unexpected_reply,
+                                             "the answer does not show whether the connection is closed"));
+    } else if (is_list && is_listed(*f, at, *answer)) {
+        routing::query kill = routing::about_connections(command_id::client_kill, {&f->client_id, 1});
+        at.asked = command_id::client_kill;
+        return at.query->ask_same_server(std::move(kill), io::clock::now() + engine_.settings().command_timeout);
+    }
+    lift(f);
+}
+
+void write_fences::close() noexcept {
+    timer_queue::remove(*this);
+}
+
+}  // namespace valkeyxx::clients

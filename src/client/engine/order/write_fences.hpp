@@ -1,0 +1,111 @@
+// Keeps a write that has no reply from taking effect after a later one.
+//
+// If such a write was given up, or the client has closed its connection, the server may still run it. So its slots are
+// *fenced* at that node: they use no other connection until the write has its reply, or the server has closed the
+// connection. The client has the server do that with CLIENT KILL. If it cannot, the fence is lifted, and the writes
+// that were on the connection are not repeated at that node. Requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include "client/connection/connection_events.hpp"
+#include "client/connection/connection_mark.hpp"
+#include "client/connection/timer_queue.hpp"
+#include "client/engine/requests/internal_query.hpp"
+#include "routing/apart/apart_rule.hpp"
+
+namespace valkeyxx::clients {
+
+class write_fences final : private timed {
+  public:
+    explicit write_fences(engine& e) noexcept : engine_{e} {}
+
+    // --- connections that are open ---
+
+    /// The request was given up after it was written. True: its connection is exclusive, and must stay open.
+    [[nodiscard]] bool given_up(const request& r, giving_up why) noexcept;
+    /// For a connection whose call has ended. True: it must stay open, since it has such a write.
+    [[nodiscard]] bool keeps_open(const connection& on) noexcept;
+    /// Whether such a write for the keys of the command is on a connection that calls share. The command has to follow
+    /// it there.
+    [[nodiscard]] bool precede(const command_facts& command) const noexcept;
+    /// An exclusive connection has all its replies.
+    void answered(const connection& on) noexcept;
+
+    // --- connections that end ---
+
+    /// Called while the connection still has its requests.
+    void closing(connection& c, const connection_end& how) noexcept;
+    /// True: an earlier attempt of the request may still reach the node, so it has failed.
+    [[nodiscard]] bool refuses_repeat(request& r, routing::node_id node) noexcept;
+
+    // --- later requests ---
+
+    /// Whether the requests for the node have to pass keeps(), and so cannot be plain.
+    [[nodiscard]] bool stands_at(routing::node_id node) const noexcept;
+    /// Whether the request of a user must not be sent to the node yet.
+    [[nodiscard]] bool holds(const request& r, routing::node_id node) const noexcept;
+    /// The request is about to be sent to the node. True: it waits, or has failed. May throw std::bad_alloc.
+    [[nodiscard]] bool keeps(request& r, routing::node_id node) {
+        return (!all_.empty() || r.order.may_arrive) && looks_at(r, node);
+    }
+    /// The client is closed.
+    void close() noexcept;
+
+  private:
+    enum class state : std::uint8_t {
+        shared,     // the connection is open, and later calls can follow the writes
+        exclusive,  // it is open until its replies have arrived, or until `close_at`
+        closed,     // by the client
+        asking,     // the server is being asked to close it
+    };
+    struct fence {
+        connection_mark on;
+        routing::node_id node = routing::no_node;
+        state now = state::shared;
+        bool holds_reads = false;
+        routing::given_up_writes writes{};
+        std::uint64_t last_started = 0;  // the number of the last call that had started before it was `exclusive`
+        io::time_point close_at{};
+        // These identify the connection at the server.
+        std::int64_t client_id = 0;
+        io::time_point ready_at{};
+        std::string run_id{};
+
+        // Requires that it is `shared` or `exclusive`. A connection that ends with such writes is `closed` first.
+        [[nodiscard]] bool is_answered() const noexcept;
+    };
+    // For a node that has had a fence.
+    struct at_node {
+        std::optional<internal_query> query;
+        command_id asked = command_id::client_list;
+        io::time_point asked_at{};
+        // The number of the last call that had started when one of its connections could not be closed.
+        std::uint64_t unclosed = 0;
+    };
+    using position = std::list<fence>::iterator;
+
+    [[nodiscard]] position find(const connection& on) noexcept;
+    [[nodiscard]] fence& fence_of(connection& on);
+    [[nodiscard]] bool looks_at(request& r, routing::node_id node);
+    [[nodiscard]] static bool holds(const fence& f, const request& r) noexcept;
+    void ask_next(routing::node_id node);
+    void told(routing::node_id node, const result<reply_view>& answer);
+    [[nodiscard]] static bool is_listed(const fence& f, const at_node& at, reply_view list);
+    void cannot_close(routing::node_id node, const error& why) noexcept;
+    void lift(position f) noexcept;
+    void on_due(io::time_point now) override;
+
+    engine& engine_;
+    std::list<fence> all_;
+    std::unordered_map<routing::node_id, at_node> nodes_;
+    std::uint64_t unclosed_anywhere_ = 0;  // as at_node::unclosed, for lack of memory
+    bool has_gap_ = false;  // there was no memory for a fence, so every command may follow a write that was given up
+    bool has_warned_ = false;
+};
+
+}  // namespace valkeyxx::clients

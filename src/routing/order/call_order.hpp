@@ -1,0 +1,116 @@
+// Keeps calls in their order while they are refused, redirected and repeated. Its user tells it what happens to each
+// call, and asks it before one is sent. docs/internals/architecture.md explains the rules.
+//
+// A call that cannot go on waits for one other call, and is woken only when that one changes. So an event costs no more
+// with thousands of open calls than with ten, apart from a logarithm. Only enrol() allocates.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+
+#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
+
+#include "routing/order/order_rules.hpp"
+#include "routing/order/sequences.hpp"
+#include "routing/order/standing.hpp"
+
+namespace valkeyxx::routing {
+
+class call_order {
+    using auto_unlink = boost::intrusive::link_mode<boost::intrusive::auto_unlink>;
+    using no_size = boost::intrusive::constant_time_size<false>;
+    struct follower_tag;
+    struct woken_tag;
+    using follower_hook = boost::intrusive::list_base_hook<boost::intrusive::tag<follower_tag>, auto_unlink>;
+    using woken_hook = boost::intrusive::set_base_hook<boost::intrusive::tag<woken_tag>, auto_unlink>;
+
+  public:
+    class call;
+
+  private:
+    using followers = boost::intrusive::list<call, boost::intrusive::base_hook<follower_hook>, no_size>;
+
+  public:
+    /// Must leave() before it is destroyed.
+    class call : public sequences::member, public follower_hook, public woken_hook {
+      public:
+        /// Whether judge() has to be called before it goes on.
+        [[nodiscard]] bool awaits_verdict() const noexcept { return now().stage >= call_stage::returned; }
+
+      private:
+        friend class call_order;
+        followers followers_;
+        call_stage after_verdict_ = call_stage::waiting;
+    };
+
+    /// The call is `waiting` at first. If it has been enrolled before, it keeps its stage. Throws std::bad_alloc, and
+    /// is then in no sequence.
+    /// @param claims  empty: it has no order, but can be woken
+    void enrol(call& c, std::uint64_t number, std::span<const claim> claims, base::flag_set<call_trait> traits);
+    /// It has its result.
+    void leave(call& c) noexcept;
+
+    // --- before a call is sent ---
+
+    /// True: it counts as sent. False: it waits, and will be woken. Requires !awaits_verdict().
+    [[nodiscard]] bool may_send(call& c, const intent& next) noexcept;
+    /// It waits for something that is no call. @param is_aside  see call_stage::aside
+    void waits(call& c, bool is_aside) noexcept;
+    /// @param stage  `sent`, `confirming` or `queued`
+    void is_at(call& c, call_stage stage, way_to_node way) noexcept;
+
+    // --- after it was sent ---
+
+    /// It will be sent again. @param has_not_run  no attempt has
+    void returned(call& c, bool is_strict, bool has_not_run) noexcept;
+    enum class outcome : std::uint8_t {
+        has_run,          ///< it has a reply, or its connection has ended
+        given_up,         ///< it may still run, also before earlier calls that have no reply yet
+        given_up_by_key,  ///< the same, but the order of its caller does not matter
+    };
+    /// The call is a write, or a read that cannot run again. It has overtaken the earlier calls that have returned.
+    void overtakes(const call& c, outcome how) noexcept;
+    /// A read has its reply. True: it has run too early, and awaits_verdict().
+    [[nodiscard]] bool has_run_early(call& read) noexcept;
+    /// Replaces what overtakes() has noted in the call.
+    void set_overtakers(call& c, base::flag_set<overtaker> all) noexcept;
+    [[nodiscard]] bool has_calls_without_verdict() const noexcept { return without_verdict_ != 0; }
+
+    enum class verdict : std::uint8_t {
+        open,         ///< later calls are still on their way; it will be woken
+        goes_on,      ///< it may be sent again
+        overtaken,    ///< it must not run any more
+        first_reply,  ///< the early reply to the read is right
+        in_doubt,     ///< that reply may lack an earlier write, and a second one may contain a later write
+    };
+    /// Requires awaits_verdict().
+    [[nodiscard]] verdict judge(call& c) noexcept;
+
+    // --- calls that may be able to go on ---
+
+    void wake(call& c) noexcept;
+    [[nodiscard]] bool has_woken() const noexcept { return !woken_.empty(); }
+    /// The one with the lowest number. Requires has_woken().
+    [[nodiscard]] call& take_woken() noexcept;
+
+  private:
+    struct by_number {
+        bool operator()(const call& a, const call& b) const noexcept { return a.number() < b.number(); }
+    };
+
+    void change(call& c, const standing& next) noexcept;
+    void wake_followers(call& c) noexcept;
+    static void follow(call& c, sequences::member& other) noexcept;
+    void mark_earlier(const call& c, overtaker mark, bool also_sent) noexcept;
+    [[nodiscard]] verdict judge_overtaken_read(call& read) noexcept;
+
+    sequences sequences_;
+    boost::intrusive::multiset<call, boost::intrusive::base_hook<woken_hook>, boost::intrusive::compare<by_number>,
+                               no_size>
+        woken_;
+    std::size_t without_verdict_ = 0;
+};
+
+}  // namespace valkeyxx::routing

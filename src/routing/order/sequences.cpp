@@ -1,0 +1,45 @@
+#include "routing/order/sequences.hpp"
+
+#include <cassert>
+#include <new>
+
+namespace valkeyxx::routing {
+
+void sequences::join(member& m, std::uint64_t number, std::span<const claim> claims) try {
+    assert(!m.has_joined());
+    m.number_ = number;
+    m.links_.reserve(claims.size());  // The lines point to the links.
+    for (const claim& each : claims) {
+        sequence& in = all_[each.name];
+        in.name = each.name;
+        link& added = m.links_.emplace_back();
+        added.key = {m.now_.code(), number};
+        added.owner = &m;
+        added.in = &in;
+        added.is_full = each.is_full;
+        line_of(added).insert(line_of(added).end(), added);
+    }
+} catch (const std::bad_alloc&) {
+    leave(m);
+    throw;
+}
+
+void sequences::leave(member& m) noexcept {
+    for (link& each : m.links_) {
+        line_of(each).erase(line::s_iterator_to(each));
+        if (each.in->full.empty() && each.in->partial.empty()) all_.erase(sequence_name{each.in->name});
+    }
+    m.links_.clear();
+}
+
+void sequences::set_standing(member& m, const standing& next) noexcept {
+    m.now_ = next;
+    for (link& each : m.links_) {
+        line& in = line_of(each);
+        const auto hint = in.erase(line::s_iterator_to(each));
+        each.key.first = next.code();
+        in.insert(hint, each);
+    }
+}
+
+}  // namespace valkeyxx::routing
