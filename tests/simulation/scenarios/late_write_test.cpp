@@ -1,0 +1,109 @@
+// A write whose connection the client has given up does not take effect after later writes.
+#include <memory>
+#include <string>
+
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::late_write_test {
+namespace {
+
+struct warnings final : observer {
+    void happened(const client_event& what) override { late_writes += what.name == "late_write_possible" ? 1 : 0; }
+    int late_writes = 0;
+};
+
+struct a_late_write {
+    config settings(const std::string& options = {}) const {
+        config own = servers.settings(options);
+        own.watcher = log;
+        return own;
+    }
+
+    // The network keeps the write until release_packets(), and the client closes its connection.
+    template <class Write>
+    void lose(either_client& c, const Write& write) {
+        call(c, set("k", "start")).value();
+        pass(10ms);
+        node.connections.hold_packets();
+        EXPECT_EQ(ending_of(call(c, write.within(100ms))), "timed_out, may have run");
+        c.visit([](auto& any) { any.disconnect(); });
+    }
+
+    std::string value_after_arrival() {
+        node.connections.release_packets();
+        pass(1s);
+        return node.value_of("k");
+    }
+
+    deployment servers{one_server_with_replica};
+    server& node = servers.primary();
+    std::shared_ptr<warnings> log = std::make_shared<warnings>();
+};
+
+SCENARIO_FOR(a_late_write, does_not_overwrite_the_next_one, client_kind kind, synchronous, asynchronous) {
+    either_client c{kind, settings()};
+    lose(c, set("k", "old"));
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+    EXPECT_EQ(log->late_writes, 0);
+}
+
+SCENARIO_FOR(a_late_write, is_stopped_whatever_way_it_has_taken, const char* options, "confirmed_by=1",
+             "repeat=at_least_once", "repeat=exactly_once", "repeat=exactly_once&confirmed_by=1") {
+    for (const bool is_apart : {false, true}) {
+        either_client c{asynchronous, settings(options)};
+        call(c, set("other", "warm").apart()).value();
+        lose(c, is_apart ? append("k", "old").apart() : append("k", "old"));
+        EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+        EXPECT_EQ(value_after_arrival(), "new");
+    }
+}
+
+SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) {
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    EXPECT_EQ(call(c, get("k")).value(), "start");
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
+SCENARIO(a_late_write, delays_neither_reads_nor_other_slots) {
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    const auto read = start(c, get("k"));
+    const auto fenced = start(c, set("k", "new"));
+    const auto other = start(c, set("other", "1"));
+    EXPECT_LT(read.took(), fenced.took());
+    EXPECT_LT(other.took(), fenced.took());
+}
+
+SCENARIO_FOR(a_late_write, that_cannot_be_stopped_is_logged_once_and_fails_no_later_call, const char* options,
+             "protocol=2", "protocol=3") {
+    node.node().forbidden.insert("CLIENT|KILL");
+    either_client c{synchronous, settings(options)};
+    for (int i = 0; i < 2; ++i) {
+        lose(c, set("k", "old"));
+        EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    }
+    EXPECT_EQ(log->late_writes, 1);
+}
+
+// The connection of the other client has the ID of the lost one at the successor, and is as old.
+SCENARIO(a_late_write, makes_the_client_close_no_connection_of_another_server) {
+    config named = settings();
+    named.seeds.front().host = "seed.sim";
+    config direct = settings();
+    direct.seeds = {servers.replica().address()};
+    client other{direct};
+    other.connect();
+    either_client c{asynchronous, named};
+    lose(c, set("k", "old"));
+    servers.replica().take_over();
+    servers.world().nodes.publish_names();
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(servers.replica().count_of("CLIENT LIST"), 1);
+    EXPECT_EQ(servers.replica().count_of("CLIENT KILL"), 0);
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::late_write_test
