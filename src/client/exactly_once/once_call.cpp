@@ -289,7 +289,7 @@ void once_call::keep_replies(reply_view replies) {
 // Removes the reply from the record, since the caller has that reply now.
 void once_call::trim_record() noexcept try {
     if (answered_by_ == routing::no_node) return;
-    const bool may_be_proxy = engine_.connect_state_of(answered_by_).may_be_proxy == true;
+    const bool may_be_proxy = once_of(engine_).may_be_proxy(answered_by_);
     engine_.queries().ask(answered_by_, {dialogue_.request().trimming(may_be_proxy), &info_of(command_id::eval)},
                           engine_.default_deadline());
 } catch (const std::bad_alloc&) {

@@ -18,6 +18,10 @@ void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ah
     ahead_[node] = ahead;
 }
 
+bool once_calls::may_be_proxy(routing::node_id node) const {
+    return engine_.connect_state_of(node).may_be_proxy == true;
+}
+
 features::key_places once_calls::key_places() const {
     using enum features::key_places;
     if (engine_.is_undecided()) return unknown;

@@ -29,6 +29,8 @@ class once_calls {
     }
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
 
+    /// Whether a handshake with the node has left open that it divides the keys among servers.
+    [[nodiscard]] bool may_be_proxy(routing::node_id node) const;
     [[nodiscard]] features::key_places key_places() const;
     /// For separate calls that share a request. Requires a topology.
     [[nodiscard]] features::sharing_scope sharing_scope() const;
