@@ -76,7 +76,9 @@ rejection read_condition(std::string_view error) noexcept {
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
 
-// Proxies send the system's text for the error of their socket, or one of a few texts of their own.
+// Proxies send the system's text for the error of their socket, or one of a few texts of their own. For a command that
+// Envoy has divided among servers, it reports one of the errors or only their number. So other parts may have run, even
+// after "no upstream host".
 bool is_lost_by_proxy(std::string_view error, bool may_be_proxy) noexcept {
     constexpr std::array texts{"Connection timed out"sv,
                                "Operation timed out"sv,
@@ -89,9 +91,12 @@ bool is_lost_by_proxy(std::string_view error, bool may_be_proxy) noexcept {
                                "No route to host"sv,
                                "Network is unreachable"sv,
                                "upstream failure"sv,
-                               "upstream protocol error"sv};
+                               "upstream protocol error"sv,
+                               "no upstream host"sv,
+                               "all responses not same"sv};
     if (error.starts_with("ERR ")) error.remove_prefix(4);
     if (may_be_proxy && (error == "unknown" || error == "Invalid argument")) return true;
+    if (error.starts_with("finished with ") && error.ends_with(" error(s)")) return true;
     return std::ranges::find(texts, error) != texts.end();
 }
 

@@ -140,5 +140,14 @@ TEST_F(once_behind_proxy, counts_a_timeout_of_the_proxy_as_an_unknown_outcome) {
     }
 }
 
+TEST(behind_envoy, failure_of_a_divided_command_is_an_unknown_outcome) {
+    fake_server envoy{[](const fake_server::request& r) {
+        return answer_greeting(r).value_or(resp::error("finished with 1 error(s)"));
+    }};
+    client c{config_to(envoy.port())};
+    EXPECT_TRUE(c.try_execute(del("a", "b")).error().may_have_run());
+    EXPECT_TRUE(c.try_execute(raw("MSET", "a", "1", "b", "2")).error().may_have_run());
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::once_behind_proxy_test

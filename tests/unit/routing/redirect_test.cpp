@@ -67,6 +67,17 @@ TEST(redirect, other_rejections_are_known_by_their_first_word) {
     EXPECT_EQ(read_redirect("TRYAGAIN"), (redirect{.kind = rejection::try_again, .slot = 0, .target = {}}));
 }
 
+TEST(redirect, errors_of_a_proxy_about_its_servers_leave_the_outcome_open) {
+    for (const auto* text :
+         {"ERR Connection timed out", "upstream failure", "upstream protocol error", "no upstream host",
+          "finished with 1 error(s)", "finished with 12 error(s)", "all responses not same"}) {
+        EXPECT_TRUE(is_lost_by_proxy(text)) << text;
+    }
+    for (const auto* text :
+         {"invalid request", "unsupported command 'role'", "finished with errors", "ERR unknown", ""})
+        EXPECT_FALSE(is_lost_by_proxy(text)) << text;
+}
+
 TEST(redirect, ordinary_errors_are_the_callers) {
     for (const auto text : {"ERR unknown command", "WRONGTYPE Operation", "NOAUTH x", "moved 866 a:1", "MOVEDX 866 a:1",
                             "XMOVED 866 a:1", " MOVED 866 a:1", "ASKING 866 a:1", "MOVED\t866\ta:1", "MOVED\r866", "",
