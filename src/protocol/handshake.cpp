@@ -279,7 +279,7 @@ handshake::round handshake::resp2_round() {
 // Servers without HELLO reply with various errors: NOAUTH, too, since they have not read the password. Others accept
 // HELLO and stay with RESP2, which has no maps. The handshake in RESP2 shows whether anything else is wrong.
 handshake::status handshake::on_hello(reply_view reply) {
-    knows_hello_ = reply.is_aggregate();
+    peer_.hello(reply);
     if (reply.kind() == value_kind::map) {
         protocol_ = 3;
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
@@ -339,7 +339,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
         case expect::optional:
-            knows_client_ = knows_client_ || !reply.is_error() || is_refusal_by_server(reply);
+            peer_.client(reply, is_refusal_by_server(reply));
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::tracking:
@@ -365,8 +365,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::told_role:
-            knows_role_ =
-                is_refusal_by_server(reply) || (reply.is_aggregate() && !reply.empty() && reply[0].is_string());
+            peer_.role(reply, is_refusal_by_server(reply));
             at_replica_ = reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text());
             break;
         case expect::node_id:

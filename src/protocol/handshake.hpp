@@ -17,6 +17,7 @@
 
 #include "protocol/connect_command.hpp"
 #include "protocol/greeting_memory.hpp"
+#include "protocol/peer_evidence.hpp"
 #include "protocol/server_version.hpp"
 
 #include <valkeyxx/error.hpp>
@@ -103,11 +104,8 @@ class handshake {
     [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
     [[nodiscard]] greeting_memory::plan plan() const noexcept { return {settings_.words, settings_.pings_first}; }
     [[nodiscard]] bool has_reply() const noexcept { return has_reply_; }
-    /// Whether the other end may be a proxy that divides the keys among servers by a rule of its own, once done. It
-    /// knows neither HELLO nor ROLE. If it was not sent HELLO, it does not know CLIENT either.
-    [[nodiscard]] bool may_be_proxy() const noexcept {
-        return !knows_hello_ && !knows_role_ && (fell_back_ || !knows_client_);
-    }
+    /// What the other end is, once done. Requires `wants_redirect`, so that ROLE is asked in RESP2.
+    [[nodiscard]] peer_kind peer() const noexcept { return peer_.kind(); }
     /// Whether the channels are subscribed, once done.
     [[nodiscard]] bool listening() const noexcept { return listening_; }
     /// The server was too busy to accept an optional command: another connection may get more.
@@ -189,9 +187,7 @@ class handshake {
     std::int64_t client_id_ = 0;
     server_version server_;
     bool has_reply_ = false;
-    bool knows_hello_ = false;
-    bool knows_role_ = false;
-    bool knows_client_ = false;  // one of the optional subcommands of CLIENT
+    peer_evidence peer_;
     bool fell_back_ = false;
     bool asked_to_listen_ = false;
     bool listening_ = false;

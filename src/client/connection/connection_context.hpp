@@ -28,6 +28,7 @@
 #include "protocol/address_memory.hpp"
 #include "protocol/connect_command.hpp"
 #include "protocol/greeting_memory.hpp"
+#include "protocol/peer_evidence.hpp"
 #include "routing/question_memory.hpp"
 #include "routing/replication/offset_memory.hpp"
 #include "routing/router.hpp"
@@ -74,13 +75,13 @@ struct node_connect_state {
     routing::question_memory questions;
     routing::offset_memory offsets;
     std::optional<bool> in_cluster;  ///< as the last reply to HELLO has said
-    /// As the last handshake has found: see protocol::handshake::may_be_proxy(). nullopt: there was none.
-    std::optional<bool> may_be_proxy;
+    /// As the last handshake has found. nullopt: there was none.
+    std::optional<protocol::peer_kind> peer;
 
     /// Whether this question of the client is not sent, since the node would close the connection.
     [[nodiscard]] bool withholds(command_id what, io::time_point now) const noexcept {
         return routing::is_optional_question(what) &&
-               ((may_be_proxy == true && words.is_strict()) || questions.withholds(what, now));
+               ((peer == protocol::peer_kind::proxy && words.is_strict()) || questions.withholds(what, now));
     }
 };
 

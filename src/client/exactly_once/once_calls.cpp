@@ -19,7 +19,12 @@ void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ah
 }
 
 bool once_calls::may_be_proxy(routing::node_id node) const {
-    return engine_.connect_state_of(node).may_be_proxy == true;
+    const auto peer = engine_.connect_state_of(node).peer;
+    return peer && peer != protocol::peer_kind::one_server;
+}
+
+bool once_calls::is_proxy(routing::node_id node) const {
+    return node != routing::no_node && engine_.connect_state_of(node).peer == protocol::peer_kind::proxy;
 }
 
 features::key_places once_calls::key_places() const {
@@ -27,8 +32,8 @@ features::key_places once_calls::key_places() const {
     if (engine_.is_undecided()) return unknown;
     const routing::node_id server = engine_.router().primary(0);
     if (engine_.layout() != detail::layout::one_server || server == routing::no_node) return by_slot;
-    const std::optional<bool> may_be_proxy = engine_.connect_state_of(server).may_be_proxy;
-    return !may_be_proxy ? unknown : *may_be_proxy ? by_proxy : by_slot;
+    if (!engine_.connect_state_of(server).peer) return unknown;
+    return may_be_proxy(server) ? by_proxy : by_slot;
 }
 
 features::sharing_scope once_calls::sharing_scope() const {

@@ -31,6 +31,8 @@ class once_calls {
 
     /// Whether a handshake with the node has left open that it divides the keys among servers.
     [[nodiscard]] bool may_be_proxy(routing::node_id node) const;
+    /// Whether it has shown that.
+    [[nodiscard]] bool is_proxy(routing::node_id node) const;
     [[nodiscard]] features::key_places key_places() const;
     /// For separate calls that share a request. Requires a topology.
     [[nodiscard]] features::sharing_scope sharing_scope() const;

@@ -30,7 +30,9 @@ void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     protocol_ = terms.protocol;
     const bool only_looks = terms.is_overtaken || expired_ || may_have_expired(terms.latest) ||
                             std::ranges::count(answered_, std::pair{terms.node, terms.history}) != 0;
-    const bool may_miss_its_server = terms.may_be_proxy && !(passes_keys_ && request_.follows_first_key());
+    // Without evidence either way, a command keeps the keys that the user has given it.
+    const bool may_miss_its_server =
+        terms.is_proxy ? !(passes_keys_ && request_.follows_first_key()) : terms.may_be_proxy && request_.joins_keys();
     request_.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol);
 }
 

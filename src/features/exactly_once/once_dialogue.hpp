@@ -37,6 +37,7 @@ class once_dialogue {
         int protocol = 2;
         bool in_doubt = false;      ///< an earlier attempt was sent, and has no reply
         bool may_be_proxy = false;  ///< the node may divide the keys among servers by a rule of its own
+        bool is_proxy = false;      ///< it has shown that
         std::size_t history = 0;    ///< see routing::offset_memory::history()
         bool is_overtaken = false;  ///< a later command for its keys may have run
     };

@@ -44,7 +44,7 @@ enum class once_scope : std::uint8_t {
 enum class key_places : std::uint8_t {
     by_slot,   ///< all of them
     unknown,   ///< probably those with the same hash tag: the client has not been connected yet
-    by_proxy,  ///< none: a proxy may divide them by a rule of its own
+    by_proxy,  ///< none: the server may be a proxy that divides them by a rule of its own
 };
 
 [[nodiscard]] bool have_same_retries(const command_facts& a, const command_facts& b) noexcept;

@@ -108,6 +108,7 @@ once_request::once_request(once_form how, once_record record, std::span<const on
     // A script of the user goes to the server of its first key, as it does without a record.
     follows_first_key_ =
         !keys.empty() && (is_script(how) || std::ranges::all_of(keys, [&](auto key) { return key == keys.front(); }));
+    joins_keys_ = is_group(how) && commands.size() > 1 && !follows_first_key_;
 
     other_words_ = words;
     key_words_ = keys.size();

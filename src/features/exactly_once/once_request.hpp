@@ -69,6 +69,8 @@ class once_request {
 
     /// Whether the request is right at the server of its first key, wherever a proxy keeps other keys.
     [[nodiscard]] bool follows_first_key() const noexcept { return follows_first_key_; }
+    /// Whether it has independent commands, and these have different keys.
+    [[nodiscard]] bool joins_keys() const noexcept { return joins_keys_; }
     [[nodiscard]] once_form form() const noexcept { return form_; }
     [[nodiscard]] const once_record& record() const noexcept { return record_; }
     /// Those of its commands, each once.
@@ -87,6 +89,7 @@ class once_request {
     std::size_t other_words_ = 0;
     once_form form_ = once_form::one;
     bool follows_first_key_ = false;
+    bool joins_keys_ = false;
 };
 
 }  // namespace valkeyxx::features

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
@@ -137,6 +138,56 @@ TEST_F(once_behind_proxy, counts_a_timeout_of_the_proxy_as_an_unknown_outcome) {
         const auto results = each->execute(both);
         EXPECT_TRUE(results.get<std::int64_t>(0).error().may_have_run());
         EXPECT_TRUE(results.get<std::int64_t>(1));
+    }
+}
+
+// It answers HELLO 3 with this name and ID, and lacks most of CLIENT. It passes INFO and ROLE on.
+sharding_proxy::filter greeting_as(const std::string& name, int id) {
+    return [=](int /*connection*/, const fake_server::request& r) -> std::optional<answer> {
+        if (r[0] == "CLIENT")
+            return r[1] == "SETINFO" ? resp::status("OK") : resp::error("ERR unknown command 'CLIENT'");
+        if (r[0] != "HELLO") return std::nullopt;
+        return resp::map({{resp::bulk("server"), resp::bulk(name)},
+                          {resp::bulk("version"), resp::bulk("7.2.0")},
+                          {resp::bulk("id"), resp::integer(id)}});
+    };
+}
+
+config once_through(sharding_proxy& proxy, int protocol = 3) {
+    config made = config_to(proxy.front().port());
+    made.repeat = repeat_policy::exactly_once;
+    made.protocol = protocol;
+    return made;
+}
+
+// Returns how many of its commands have succeeded at the server of their key.
+int increment_neighbours(client& c, const std::string& tag) {
+    pipeline all;
+    for (int i = 0; i < 4; ++i) all.add(incr(tag + std::to_string(i)));
+    const auto results = c.execute(all);
+    int right = 0;
+    for (std::size_t i = 0; i < 4; ++i)
+        right += !results.failed(i) && c.execute(get(tag + std::to_string(i))) == "1" ? 1 : 0;
+    return right;
+}
+
+TEST(behind_proxy_with_hello, keys_of_one_slot_do_not_share_a_script_call) {
+    for (const auto& [name, id] : {std::pair{"envoy-redis-proxy", 0}, {"redis", 0}, {"other", 7}, {"valkey", 7}}) {
+        for (const int protocol : {2, 3}) {
+            sharding_proxy proxy{greeting_as(name, id)};
+            client c{once_through(proxy, protocol)};
+            c.connect();
+            EXPECT_EQ(increment_neighbours(c, "{t}"), 4) << name << protocol;
+        }
+    }
+}
+
+TEST(behind_proxy_with_hello, command_with_several_keys_is_refused_only_if_the_proxy_is_evident) {
+    for (const bool is_evident : {false, true}) {
+        sharding_proxy proxy{greeting_as(is_evident ? "envoy-redis-proxy" : "redis", 0), 1};
+        client c{once_through(proxy)};
+        c.connect();
+        EXPECT_EQ(c.try_execute(del("a", "b").exactly_once()).has_value(), !is_evident);
     }
 }
 

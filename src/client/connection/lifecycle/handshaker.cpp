@@ -202,8 +202,9 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     if (protocol_ == 3) node.in_cluster = handshake_->in_cluster();
     const bool is_single =
         context_.layout() == detail::layout::one_server || context_.layout() == detail::layout::undecided;
-    may_be_proxy_ = is_single && handshake_->may_be_proxy();
-    if (!owner_.reading()) node.may_be_proxy = may_be_proxy_;  // The handshake for reads may not ask for the role.
+    const protocol::peer_kind peer = is_single ? handshake_->peer() : protocol::peer_kind::one_server;
+    may_be_proxy_ = peer != protocol::peer_kind::one_server;
+    if (!owner_.reading()) node.peer = peer;  // The handshake for reads may not ask for the role.
     node.words.worked(handshake_->plan().words);
     incomplete_ = handshake_->incomplete() || node.words.checks();
     repeat_after_ = incomplete_

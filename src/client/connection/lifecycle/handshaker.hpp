@@ -57,7 +57,7 @@ class handshaker final : private protocol::membership {
     /// Whether the handshake was incomplete, and it is time for another one, also if the connection is in constant use.
     [[nodiscard]] bool may_get_more() const noexcept { return incomplete_ && io::clock::now() >= repeat_at_; }
 
-    /// See protocol::handshake::may_be_proxy(). False for the nodes of a cluster or a Sentinel service.
+    /// See protocol::peer_evidence. False for the nodes of a cluster or a Sentinel service.
     [[nodiscard]] bool may_be_proxy() const noexcept { return may_be_proxy_; }
     /// Whether the server was a replica then, as far as it has told.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
