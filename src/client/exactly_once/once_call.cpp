@@ -82,8 +82,6 @@ void once_call::prepare_call() {
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     enter_order();
     call_.set_command(dialogue_.request().bytes(), call_.facts());
-    if (features::is_group(dialogue_.form()) && attempts_.shared_by() == nullptr)
-        engine_.count_commands(std::ssize(commands_) - 1);
 }
 
 void once_call::start() {

@@ -37,6 +37,9 @@ class once_call final : public substitute, public child_request::parent {
     /// error.
     void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
 
+    /// How many commands it has.
+    [[nodiscard]] std::ptrdiff_t size() const noexcept { return std::ssize(commands_); }
+
     // --- for separate calls that share it: see shared_call ---
 
     void share_among(sharing_calls& calls) noexcept { attempts_.share_among(calls); }
