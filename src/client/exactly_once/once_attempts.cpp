@@ -67,6 +67,13 @@ bool once_attempts::is_refusal(std::string_view error) const noexcept {
            features::is_slot_refusal(error);
 }
 
+bool once_attempts::is_due_to_sharing(std::string_view error) const noexcept {
+    const bool is_for_slots_of_pipeline = has_record_elsewhere_ && features::is_group(dialogue_.form());
+    if (shared_by_ != nullptr || is_for_slots_of_pipeline) return features::ends_sharing(error);
+    return has_record_elsewhere_ ? features::is_slot_refusal(error)
+                                 : dialogue_.request().joins_keys() && features::is_proxy_error(error);
+}
+
 // Another attempt helps if the clocks differ, if the server has another history than when it answered the call, if the
 // request has another form now, or if the call before it has not run.
 auto once_attempts::refused(std::string_view error) -> next_step {

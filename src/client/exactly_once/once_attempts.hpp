@@ -62,11 +62,9 @@ class once_attempts final : public wrapped_command {
     [[nodiscard]] const sharing_calls* shared_by() const noexcept { return shared_by_; }
     /// Its record may be in another slot than its keys.
     void note_record_elsewhere() noexcept { has_record_elsewhere_ = true; }
-    /// Whether one of these two is the reason for the error. The request then fails without having run.
-    [[nodiscard]] bool is_due_to_sharing(std::string_view error) const noexcept {
-        return shared_by_ != nullptr ? features::ends_sharing(error)
-                                     : has_record_elsewhere_ && features::is_slot_refusal(error);
-    }
+    /// Whether one of these two may be the reason for the error, or that its commands have different keys. The request
+    /// then fails without having run.
+    [[nodiscard]] bool is_due_to_sharing(std::string_view error) const noexcept;
     /// The last refusal was one that another attempt in this form cannot avoid.
     [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
 

@@ -40,7 +40,7 @@ class once_call final : public substitute, public child_request::parent {
     /// How many commands it has.
     [[nodiscard]] std::ptrdiff_t size() const noexcept { return std::ssize(commands_); }
 
-    // --- for separate calls that share it: see shared_call ---
+    // --- for calls that share it, see shared_call, and for groups of a pipeline that are divided ---
 
     void share_among(sharing_calls& calls) noexcept { attempts_.share_among(calls); }
     /// Later attempts do not run this command, and the observer hears no more of `of`. Changes nothing if it throws.

@@ -46,6 +46,11 @@ features::sharing_scope once_calls::sharing_scope() const {
     return {.spans_slots = true};
 }
 
+bool once_calls::joins_slots() const {
+    if (!engine_.runs_once() || !engine_.one_shard() || engine_.is_undecided() || is_refused_) return false;
+    return key_places() == features::key_places::unknown || sharing_scope().spans_slots;
+}
+
 void once_calls::check_eviction(routing::node_id node) {
     if (!engine_.report().active() || (node < is_checked_.size() && is_checked_[node])) return;
     if (node >= is_checked_.size()) is_checked_.resize(node + std::size_t{1});

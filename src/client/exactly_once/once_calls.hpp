@@ -36,6 +36,9 @@ class once_calls {
     [[nodiscard]] features::key_places key_places() const;
     /// For separate calls that share a request. Requires a topology.
     [[nodiscard]] features::sharing_scope sharing_scope() const;
+    /// Whether a pipeline tries features::join_slots(). It also does before the first handshake: no attempt runs
+    /// without evidence of one server, and a group that is refused is divided.
+    [[nodiscard]] bool joins_slots() const;
     /// The server has refused keys of several slots in one script.
     void note_slot_refusal() noexcept { keeps_slots_apart_ = true; }
 

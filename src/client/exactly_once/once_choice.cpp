@@ -1,10 +1,7 @@
 #include "client/exactly_once/once_choice.hpp"
 
 #include <memory>
-#include <new>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "client/engine/engine.hpp"
 #include "client/exactly_once/once_call.hpp"
@@ -17,7 +14,6 @@ namespace valkeyxx::clients {
 namespace {
 
 using features::once_form;
-using features::once_member;
 
 // For a command with once_form::one. Only a write that waits for replicas shares its request, and only in a client
 // whose other writes cannot overtake it. Otherwise a write for one key could make those for other keys fail.
@@ -94,17 +90,6 @@ bool take_effect_once(engine& e, request& r) {
             r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
     if (deserves_warning(e, r)) once_of(e).tell_unsupported(r, why);
     return true;
-}
-
-void submit_together(engine& e, request& r, std::span<const once_member> commands, std::vector<request*> observed,
-                     std::optional<value>& replies) noexcept {
-    try {
-        substitute_once(e, r, form_of_group(e, r), commands, std::move(observed)).keep_replies_in(replies);
-    } catch (const std::bad_alloc&) {
-        e.no_memory(r, executed::no);
-        return;
-    }
-    e.submit(r);
 }
 
 }  // namespace valkeyxx::clients

@@ -101,26 +101,38 @@ bool batch::may_need_groups() const noexcept {
     return commands_->once_ || (engine_->runs_once() && !std::all_of(all.begin(), all.end(), reads));
 }
 
+features::once_member batch::member_at(std::size_t index, std::forward_list<std::string>& scripts) const {
+    const auto& entry = commands_->entries_[index];
+    const part& p = parts_[index];
+    std::string_view bytes = p.bytes();
+    if (entry.facts.how == handling::script) bytes = scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
+    features::once_member made = features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0);
+    made.borrowed = p.wire_size() - entry.size;
+    made.is_confirmed = replicas_for(index) != 0 ||
+                        (routing::harmful_twice(entry.facts) && engine_->settings().min_replicas_acknowledging != 0);
+    return made;
+}
+
+std::vector<features::once_group> batch::make_groups() const {
+    std::vector<features::once_member> all;
+    std::forward_list<std::string> scripts;
+    all.reserve(size_);
+    for (std::size_t i = 0; i < size_; ++i) all.push_back(member_at(i, scripts));
+    const clients::once_calls& once = clients::once_of(*engine_);
+    const auto which = !engine_->runs_once()        ? features::once_scope::marked
+                       : once.leaves_out_optional() ? features::once_scope::required
+                                                    : features::once_scope::harmful;
+    // Groups by slot are right for a single server, too.
+    auto groups = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided(), once.key_places());
+    if (!once.joins_slots() || std::ranges::none_of(all, &features::once_member::is_confirmed)) return groups;
+    return features::join_slots(all, std::move(groups));
+}
+
 void batch::start_groups() noexcept {
+    divided_.clear();
     try {
-        std::vector<features::once_member> all;
-        std::forward_list<std::string> with_scripts;
-        all.reserve(size_);
-        for (std::size_t i = 0; i < size_; ++i) {
-            const auto& entry = commands_->entries_[i];
-            const part& p = parts_[i];
-            std::string_view bytes = p.bytes();
-            if (entry.facts.how == handling::script)
-                bytes = with_scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
-            all.push_back(features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0));
-            all.back().borrowed = p.wire_size() - entry.size;
-        }
-        const auto which = !engine_->runs_once()                              ? features::once_scope::marked
-                           : clients::once_of(*engine_).leaves_out_optional() ? features::once_scope::required
-                                                                              : features::once_scope::harmful;
-        // Groups by slot are right for a single server, too.
-        groups_ = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided(),
-                                       clients::once_of(*engine_).key_places());
+        groups_ = make_groups();
+        calls_.assign(groups_.size(), nullptr);
     } catch (const std::bad_alloc&) {
         groups_.clear();  // then each command is sent by itself
     }
@@ -133,6 +145,8 @@ void batch::start_groups() noexcept {
             repeats_plainly_ = repeats_plainly_ || (engine_->runs_once() && commands_->entries_[i].facts.repeatable);
             submit(i);
         } else if (in->commands.front() == i) {
+            // If it is divided, such a write may lose its record.
+            repeats_plainly_ = repeats_plainly_ || std::ranges::any_of(in->parts, &features::once_group::is_single);
             group_request{*this, *in}.submit();
         }
     }

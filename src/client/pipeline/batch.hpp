@@ -3,7 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <forward_list>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +18,10 @@
 #include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/pipeline.hpp>
+
+namespace valkeyxx::clients {
+class once_call;
+}
 
 namespace valkeyxx::detail {
 
@@ -71,6 +77,9 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     // For commands that take effect once together: see once_groups.hpp.
     void start_groups() noexcept;
     [[nodiscard]] bool may_need_groups() const noexcept;
+    [[nodiscard]] std::vector<features::once_group> make_groups() const;
+    // @param scripts  gets the bytes of a script call, to which the result refers
+    [[nodiscard]] features::once_member member_at(std::size_t index, std::forward_list<std::string>& scripts) const;
     // For groups whose optional record was refused: see refused_groups.cpp.
     // False: the group has to fail.
     [[nodiscard]] bool puts_off(features::once_group& group, const error& why) noexcept;
@@ -127,6 +136,8 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
     std::vector<features::once_group> groups_;
+    std::vector<const clients::once_call*> calls_;  // for each of these; valid until its result has been handled
+    std::forward_list<std::vector<features::once_group>> divided_;  // what was sent in place of refused ones
     std::uint64_t requests_at_start_ = 0;           // once_calls::requests_so_far() when the groups had started
     std::unique_ptr<clients::call_leases> leases_;  // nullptr: it uses the shared connections
     std::size_t first_leased_ = 0;  // for stage::with_blocking: no command before this one needs them any more

@@ -9,7 +9,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/exactly_once/once_call.hpp"
-#include "client/exactly_once/once_choice.hpp"
+#include "client/exactly_once/once_calls.hpp"
 #include "client/pipeline/batch_part.hpp"
 
 namespace valkeyxx::detail {
@@ -30,6 +30,19 @@ void batch::group_request::submit() noexcept {
         e.report().started(p);
         p.at_end.remove(clients::on_end::tell_observer);
     }
+    const clients::once_call* const made = substitute();
+    *call() = made;
+    if (made != nullptr) e.submit(first());
+}
+
+const clients::once_call** batch::group_request::call() const noexcept {
+    const auto found = std::ranges::lower_bound(of_.groups_, &group_, {}, [](const auto& each) { return &each; });
+    if (found == of_.groups_.end() || &*found != &group_) return nullptr;
+    return &of_.calls_[static_cast<std::size_t>(found - of_.groups_.begin())];
+}
+
+clients::once_call* batch::group_request::substitute() noexcept {
+    const clients::engine& e = *of_.engine_;
     part& sent = first();
     sent.route.attempt.reset({});
     sent.route.demands.add(clients::demand::for_group);
@@ -37,28 +50,99 @@ void batch::group_request::submit() noexcept {
     sent.facts().how = handling::ordinary;
     if (group_.spans_slots) sent.facts().route = key_route::cross_slot;
     const bool has_options = of_.commands_->entries_[group_.commands.front()].options.for_this_call();
-    if (has_options && !of_.adopt_options(group_.commands.front())) return;
+    if (has_options && !of_.adopt_options(group_.commands.front())) return nullptr;
     if (sent.is_confirmed() || e.settings().confirmed_by != 0 || of_.commands_->options_.replicas() != 0) {
         int replicas = 0;
         for (const auto index : group_.commands) replicas = std::max(replicas, of_.replicas_for(index));
         sent.need_replicas(replicas);
     }
+    try {
+        return &make_call();
+    } catch (const std::bad_alloc&) {
+        store_failure(base::no_memory(executed::no));
+        return nullptr;
+    }
+}
+
+clients::once_call& batch::group_request::make_call() {
+    clients::engine& e = *of_.engine_;
     std::vector<features::once_member> members;
     std::vector<clients::request*> observed;
     std::forward_list<std::string> with_values;
-    try {
-        members.reserve(group_.commands.size());
-        for (const auto index : group_.commands) {
-            const part& p = of_.parts_[index];
-            members.push_back(
-                {p.borrows() ? whole_request(p.bytes(), p.memory(), with_values.emplace_front()) : p.bytes(),
-                 &facts_of(index)});
-            if (e.report().wants_starts()) observed.push_back(&of_.parts_[index]);
-        }
-    } catch (const std::bad_alloc&) {
-        return failed(base::no_memory(executed::no));
+    members.reserve(group_.commands.size());
+    for (const auto index : group_.commands) {
+        const part& p = of_.parts_[index];
+        members.push_back({p.borrows() ? whole_request(p.bytes(), p.memory(), with_values.emplace_front()) : p.bytes(),
+                           &facts_of(index)});
+        if (e.report().wants_starts()) observed.push_back(&of_.parts_[index]);
     }
-    clients::submit_together(e, sent, members, std::move(observed), group_.replies);
+    clients::once_call& made =
+        clients::substitute_once(e, first(), clients::form_of_group(e, first()), members, std::move(observed),
+                                 {.is_for_any_slot = !group_.parts.empty()});
+    made.keep_replies_in(group_.replies);
+    return made;
+}
+
+// It asks for its record even if the client has learned of a refusal, since that attempt keeps its place in the order.
+clients::once_call& batch::group_request::make_single_call() {
+    clients::engine& e = *of_.engine_;
+    part& write = first();
+    write.facts().route = key_route::slot;  // as before it had a substitute
+    std::string room;
+    const features::once_member command{whole_request(write.bytes(), write.memory(), room), &write.facts()};
+    clients::once_call& made =
+        clients::substitute_once(e, write, features::once_form::one, {&command, 1}, clients::observed_alone(e, write));
+    made.make_record_optional(true);
+    return made;
+}
+
+bool batch::group_request::is_divided_after(const error& why) noexcept try {
+    const clients::once_call* const refused = call() != nullptr ? *call() : nullptr;
+    if (refused == nullptr || !refused->is_worth_splitting(why)) return false;
+    if (group_.parts.empty() && !features::is_proxy_error(why.text())) return false;
+    std::vector<features::once_member> members;
+    std::forward_list<std::string> scripts;
+    members.reserve(group_.commands.size());
+    for (const auto index : group_.commands) members.push_back(of_.member_at(index, scripts));
+    auto& pieces =
+        of_.divided_.emplace_front(features::divide(group_, members, clients::once_of(*of_.engine_).key_places()));
+
+    const std::uint64_t number = first().number();
+    of_.open_.hold();  // the pipeline must not end within the loop
+    of_.first_open_ = 0;
+    for (features::once_group& piece : pieces) {
+        const auto nth = std::ranges::lower_bound(group_.commands, piece.commands.front()) - group_.commands.begin();
+        group_request{of_, piece}.start_after(*refused, why, number + static_cast<std::uint64_t>(nth));
+    }
+    of_.one_done();
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;  // The group fails with the refusal.
+}
+
+// The commands have been admitted and counted with the refused group, and the observer has seen their start.
+void batch::group_request::start_after(const clients::once_call& refused, const error& why,
+                                       std::uint64_t number) noexcept {
+    clients::engine& e = *of_.engine_;
+    part& sent = first();
+    of_.prepare(group_.commands.front());
+    sent.set_number(number);
+    clients::once_call* made = nullptr;
+    if (group_.is_single) {
+        if (e.report().wants_commands()) sent.at_end.add(clients::on_end::tell_observer);
+        if (!of_.adopt_options(group_.commands.front())) return;
+    } else {
+        for (const auto index : group_.commands) restore(index).join(group_);
+        made = substitute();
+        if (made == nullptr) return;
+        e.count_commands(1 - made->size());
+    }
+    e.proceed(sent, [&] {
+        if (!e.preparer().prepare(sent)) return;
+        if (made == nullptr) made = &make_single_call();
+        sent.move_to(clients::request::place::substituted);
+        made->start_after(refused, why);
+    });
 }
 
 void batch::group_request::replied(reply_view replies) noexcept {
@@ -70,7 +154,7 @@ void batch::group_request::replied(reply_view replies) noexcept {
 }
 
 void batch::group_request::failed(const error& why) noexcept {
-    if (!of_.puts_off(group_, why)) store_failure(why);
+    if (!is_divided_after(why) && !of_.puts_off(group_, why)) store_failure(why);
 }
 
 // The server may have run the reads and refused the writes, or have run all commands without confirmation.

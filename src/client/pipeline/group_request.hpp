@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 #include "client/pipeline/batch.hpp"
 
@@ -20,6 +21,17 @@ class batch::group_request {
     void store_failure(const error& why) noexcept;
 
   private:
+    // Gives the request of the first command a once_call for all. nullptr: they have failed.
+    [[nodiscard]] clients::once_call* substitute() noexcept;
+    [[nodiscard]] clients::once_call& make_call();
+    [[nodiscard]] clients::once_call& make_single_call();
+    // For a group that has not run. True: other requests have taken its place.
+    [[nodiscard]] bool is_divided_after(const error& why) noexcept;
+    // For one of those. @param number  of its first command
+    void start_after(const clients::once_call& refused, const error& why, std::uint64_t number) noexcept;
+    // nullptr: the group stands in place of another, and is not divided again.
+    [[nodiscard]] const clients::once_call** call() const noexcept;
+
     [[nodiscard]] part& first() const noexcept;
     [[nodiscard]] const command_facts& facts_of(std::size_t index) const noexcept;
     // Gives the command's request the state that it would have if it had been sent itself.

@@ -67,10 +67,11 @@ void batch::resend_refused() noexcept {
 
 void batch::fail_refused() noexcept {
     stage_ = stage::last;
-    for (features::once_group& group : groups_) {
-        if (!group.refusal) continue;
-        for (std::size_t i = 0; i < group.commands.size(); ++i) open_.hold();  // until each has its result
-        group_request{*this, group}.store_failure(*group.refusal);
+    for (std::size_t first = 0; first < size_; ++first) {
+        features::once_group* const group = parts_[first].group();
+        if (!is_put_off(group) || group->commands.front() != first) continue;
+        for (std::size_t i = 0; i < group->commands.size(); ++i) open_.hold();  // until each has its result
+        group_request{*this, *group}.store_failure(*group->refusal);
     }
 }
 

@@ -1,7 +1,9 @@
 #include "features/exactly_once/once_groups.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <unordered_map>
+#include <utility>
 
 #include "command_core/table.hpp"
 #include "routing/retry/order_key.hpp"
@@ -68,6 +70,101 @@ void add(once_group& group, std::uint32_t index, std::span<const once_member> al
     group.commands.push_back(index);
     group.spans_slots = group.spans_slots || added.route == key_route::cross_slot || added.slot != so_far.slot;
     if (weight_of(added) > weight_of(so_far)) group.harmful = index;
+}
+
+// A request for several slots waits for the reply to the one before it. So a pipeline has only a few small ones.
+constexpr std::size_t least_joined = 16;
+constexpr int most_small_joins = 4;
+
+bool is_confirmed_write(const once_member& c) noexcept {
+    return c.is_confirmed && c.shares == once_member::sharing::any && !c.facts->info->has(command_flags::of_pattern);
+}
+
+bool is_single_write(const once_member& c) {
+    return is_confirmed_write(c) && c.facts->route == key_route::slot && can_join(c, true) &&
+           !has_optional_record(*c.facts) && is_safe_write(*c.facts, c.bytes);
+}
+
+// Gets the commands and groups of a pipeline in the order in which they would be sent.
+class slot_joiner {
+  public:
+    explicit slot_joiner(std::span<const once_member> all) noexcept : all_{all} {}
+
+    void add_part(once_group part) {
+        std::size_t bytes = 0;
+        for (const auto index : part.commands) bytes += all_[index].bytes.size() + all_[index].borrowed;
+        if (!parts_.empty() && !can_add(part, bytes)) finish_group();
+        commands_ += part.commands.size();
+        bytes_ += bytes;
+        parts_.push_back(std::move(part));
+    }
+    void add_other(once_group group) {
+        group.spans_slots ? finish_group() : pass(group.commands.front());
+        made_.push_back(std::move(group));
+    }
+    // The command is sent by itself.
+    void pass(std::uint32_t index) {
+        const command_facts& command = *all_[index].facts;
+        if (command.route != key_route::slot || routing::spans_slots(command)) return finish_group();
+        last_passed_[command.slot] = index;
+    }
+    std::vector<once_group> finish() && {
+        finish_group();
+        return std::move(made_);
+    }
+
+  private:
+    [[nodiscard]] const command_facts& facts_of(const once_group& group) const noexcept {
+        return *all_[group.harmful].facts;
+    }
+    [[nodiscard]] bool can_add(const once_group& part, std::size_t bytes) const {
+        const auto passed = last_passed_.find(facts_of(part).slot);
+        return (passed == last_passed_.end() || passed->second < parts_.front().commands.front()) &&
+               have_same_retries(facts_of(part), facts_of(parts_.front())) &&
+               commands_ + part.commands.size() <= most_commands && bytes_ + bytes <= most_bytes;
+    }
+    void finish_group() {
+        if (parts_.empty()) return;
+        once_group whole{.commands = {}, .harmful = parts_.front().harmful};
+        for (const once_group& part : parts_) {
+            for (const auto index : part.commands) add(whole, index, all_);
+        }
+        if (whole.spans_slots && (commands_ >= least_joined || small_joins_++ < most_small_joins)) {
+            std::ranges::sort(whole.commands);
+            whole.parts = std::move(parts_);
+            made_.push_back(std::move(whole));
+        } else {
+            std::ranges::remove_copy_if(parts_, std::back_inserter(made_), &once_group::is_single);
+        }
+        parts_.clear();
+        commands_ = bytes_ = 0;
+    }
+
+    std::span<const once_member> all_;
+    std::vector<once_group> made_;
+    std::vector<once_group> parts_;  // of the group that is being made
+    std::size_t commands_ = 0;       // of these
+    std::size_t bytes_ = 0;
+    std::unordered_map<std::uint16_t, std::uint32_t> last_passed_;  // by slot: the last command that is in no part
+    int small_joins_ = 0;
+};
+
+// A command with several keys gets a group of its own.
+template <class MemberAt>
+void divide_by_key(const once_group& part, MemberAt member_at, std::vector<once_group>& into) {
+    const std::size_t first = into.size();
+    for (const auto index : part.commands) {
+        const once_member& c = member_at(index);
+        const auto key = only_key_of(c);
+        if (into.size() == first || !key || key != only_key_of(member_at(into.back().harmful))) {
+            into.push_back({.commands = {},
+                            .harmful = index,
+                            .spans_slots = c.facts->route == key_route::cross_slot,
+                            .is_optional = part.is_optional});
+        }
+        into.back().commands.push_back(index);
+        if (weight_of(*c.facts) > weight_of(*member_at(into.back().harmful).facts)) into.back().harmful = index;
+    }
 }
 
 }  // namespace
@@ -145,6 +242,41 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
     }
     std::erase_if(groups, [](const once_group& g) { return g.commands.empty(); });
     return groups;
+}
+
+std::vector<once_group> join_slots(std::span<const once_member> all, std::vector<once_group> groups) {
+    slot_joiner joiner{all};
+    std::vector<bool> is_grouped(all.size());
+    auto next = groups.begin();
+    for (std::uint32_t i = 0; i < all.size(); ++i) {
+        if (next != groups.end() && next->commands.front() == i) {
+            for (const auto index : next->commands) is_grouped[index] = true;
+            const bool joins = !next->spans_slots && is_confirmed_write(all[next->harmful]);
+            joins ? joiner.add_part(std::move(*next)) : joiner.add_other(std::move(*next));
+            ++next;
+        } else if (!is_grouped[i]) {
+            is_single_write(all[i]) ? joiner.add_part({.commands = {i}, .harmful = i, .is_single = true})
+                                    : joiner.pass(i);
+        }
+    }
+    return std::move(joiner).finish();
+}
+
+std::vector<once_group> divide(const once_group& refused, std::span<const once_member> members, key_places places) {
+    const auto member_at = [&](std::uint32_t index) -> const once_member& {
+        return members[static_cast<std::size_t>(std::ranges::lower_bound(refused.commands, index) -
+                                                refused.commands.begin())];
+    };
+    std::vector<once_group> made;
+    for (const once_group& part : refused.parts.empty() ? std::span{&refused, 1} : std::span{refused.parts}) {
+        if (part.is_single || (places != key_places::by_proxy && &part != &refused)) {
+            made.push_back(part);
+        } else {
+            divide_by_key(part, member_at, made);
+        }
+    }
+    std::ranges::sort(made, {}, [](const once_group& g) { return g.commands.front(); });
+    return made;
 }
 
 void put_off_commands::add(const command_facts& command) noexcept {

@@ -23,6 +23,10 @@ struct once_group {
     std::uint32_t harmful = 0;
     bool spans_slots = false;  ///< only without cluster mode
     bool is_optional = false;  ///< it is not in once_scope::required
+    /// Only among `parts`: it is one write that is safe to repeat, which asks for a record by itself.
+    bool is_single = false;
+    /// What join_slots() has made it of; empty for other groups.
+    std::vector<once_group> parts = {};
     /// For its owner: why the server has refused the record of an optional group, whose commands have no result yet.
     std::optional<error> refusal = {};
     /// For its owner: the replies that have come with the error of the group.
@@ -55,6 +59,16 @@ enum class key_places : std::uint8_t {
 /// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
 std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server,
                                    key_places places = key_places::by_slot);
+
+/// For a server that may take any keys in one script: joins the confirmed writes of different slots, so that they do
+/// not leave a record for each slot. No command passes an earlier one of its slot.
+/// @param groups  from group_once(), with once_scope::harmful
+std::vector<once_group> join_slots(std::span<const once_member> all, std::vector<once_group> groups);
+
+/// What to send in place of a group that the server has refused, in order: its `parts`, or the group itself, divided
+/// where keys may be on different servers.
+/// @param members  one for each command of the group
+std::vector<once_group> divide(const once_group& refused, std::span<const once_member> members, key_places places);
 
 /// The commands of groups with a `refusal`. They may be sent without a record, unless a later command has overtaken
 /// them.

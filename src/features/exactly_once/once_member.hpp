@@ -24,8 +24,9 @@ struct once_member {
     std::string_view bytes;  ///< the encoded command
     const command_facts* facts;
     sharing shares = sharing::any;
-    bool marked = false;       ///< with exactly_once()
-    std::size_t borrowed = 0;  ///< bytes that `bytes` lacks so far
+    bool marked = false;        ///< with exactly_once()
+    std::size_t borrowed = 0;   ///< bytes that `bytes` lacks so far
+    bool is_confirmed = false;  ///< replicas must confirm it
 };
 
 /// Whether the command is harmful_twice(), and changes data or reaches subscribers. Not so for commands that manage the

@@ -91,17 +91,13 @@ TEST_F(once_behind_proxy, divides_a_pipeline_by_key) {
     }
 }
 
-TEST_F(once_behind_proxy, refuses_a_group_of_several_keys_that_was_made_before_the_handshake) {
-    plain_.execute(set("{t}1", "10"));
-    plain_.execute(set("{t}2", "10"));
-    pipeline both;
-    both.add(incr("{t}1"));
-    both.add(incr("{t}2"));
+TEST_F(once_behind_proxy, divides_a_group_of_several_keys_that_was_made_before_the_handshake) {
+    pipeline all;
+    for (const char* const key : {"{t}1", "{t}2", "{t}1"}) all.add(incr(key));
     client c{settings()};
-    const auto results = c.execute(both);
-    for (std::size_t i = 0; i < 2; ++i) EXPECT_EQ(results.get<std::int64_t>(i).error().executed(), executed::no);
-    EXPECT_EQ(plain_.execute(get("{t}1")), "10");
-    EXPECT_EQ(plain_.execute(get("{t}2")), "10");
+    EXPECT_EQ(c.execute(all).get<std::int64_t>(2).value(), 2);
+    EXPECT_EQ(plain_.execute(get("{t}1")), "2");
+    EXPECT_EQ(plain_.execute(get("{t}2")), "1");
 }
 
 TEST_F(once_behind_proxy, refuses_a_command_with_several_keys) {
@@ -176,8 +172,8 @@ TEST(behind_proxy_with_hello, keys_of_one_slot_do_not_share_a_script_call) {
         for (const int protocol : {2, 3}) {
             sharding_proxy proxy{greeting_as(name, id)};
             client c{once_through(proxy, protocol)};
-            c.connect();
-            EXPECT_EQ(increment_neighbours(c, "{t}"), 4) << name << protocol;
+            for (const char* const tag : {"{before}", "{after}"})  // the first handshake
+                EXPECT_EQ(increment_neighbours(c, tag), 4) << name << protocol << tag;
         }
     }
 }
@@ -189,6 +185,18 @@ TEST(behind_proxy_with_hello, command_with_several_keys_is_refused_only_if_the_p
         c.connect();
         EXPECT_EQ(c.try_execute(del("a", "b").exactly_once()).has_value(), !is_evident);
     }
+}
+
+TEST(behind_proxy_with_hello, first_pipeline_of_a_store_writes_at_the_servers_of_its_keys) {
+    const auto greets = greeting_as("envoy-redis-proxy", 0);
+    sharding_proxy proxy{[&](int connection, const fake_server::request& r) -> std::optional<answer> {
+        if (r[0] == "WAIT") return resp::integer(1);
+        return greets(connection, r);
+    }};
+    config store = once_through(proxy);
+    store.confirmed_by = 1;
+    client c{store};
+    EXPECT_EQ(increment_neighbours(c, "key"), 4);
 }
 
 TEST(behind_envoy, failure_of_a_divided_command_is_an_unknown_outcome) {

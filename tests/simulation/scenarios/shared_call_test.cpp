@@ -93,6 +93,34 @@ SCENARIO_FOR(shared_call, writes_and_reads_keep_their_order_after_a_refusal, int
     for (std::size_t i = 0; i < reads.size(); ++i) EXPECT_EQ(reads[i].get().value(), std::to_string(3 * i + 2));
 }
 
+SCENARIO_FOR(shared_call, pipeline_for_several_slots_keeps_its_order_with_later_calls, int fault, 0, 1, 2, 3) {
+    deployment servers{fault == 0 ? three_sentinels : one_server_with_replica};
+    async_client c{servers.settings(store)};
+    if (fault != 0) call(c, incr("first")).value();
+    servers.primary().forget_commands();
+    if (fault == 1) servers.primary().node().scripts.clear();
+    if (fault == 2) servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
+    if (fault == 3) servers.primary().connections.lose_next_reply();
+    pipeline all;
+    all.add(set("a", "1"));
+    all.add(set("b", "1"));
+    all.add(get("b"));
+    all.add(set("c", "1"));
+    const auto replies = start(c, all);
+    const auto read = start(c, get("c"));
+    const auto with_record = start(c, set("a", "2"));
+    const auto without = start(c, set("b", "2").repeatable());
+
+    for (std::size_t i = 0; i < all.size(); ++i) EXPECT_FALSE(replies.get().failed(i)) << i;
+    EXPECT_EQ(replies.get().get<std::string>(2).value(), "1");
+    EXPECT_EQ(read.get().value(), "1");
+    EXPECT_EQ(ending_of(with_record.get()) + ending_of(without.get()), "okok");
+    EXPECT_EQ(servers.primary().value_of("a") + servers.primary().value_of("b"), "22");
+    if (fault == 0) {
+        EXPECT_EQ(servers.count_of("EVAL") + servers.count_of("EVALSHA"), 2);
+    }
+}
+
 // The last write of the pipeline waits for the one without a record, and that one for the first.
 SCENARIO(shared_call, read_follows_a_write_that_waits_behind_a_pipeline) {
     deployment servers{one_server_with_replica};

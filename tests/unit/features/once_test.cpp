@@ -298,6 +298,71 @@ TEST(once_groups, have_only_keys_that_are_on_one_server) {
     EXPECT_EQ(grouped(spanning, once_scope::harmful, true, key_places::by_proxy), (groups{{0}, {2}}));
 }
 
+using index_lists = std::vector<std::vector<std::uint32_t>>;
+
+index_lists commands_of(const std::vector<once_group>& groups) {
+    index_lists found;
+    found.reserve(groups.size());
+    for (const once_group& each : groups) found.push_back(each.commands);
+    std::ranges::sort(found);
+    return found;
+}
+
+std::vector<once_member> of_store(const std::vector<encoded_command>& commands) {
+    std::vector<once_member> all;
+    for (const auto& c : commands) {
+        all.push_back(member_of_pipeline(c.bytes(), c.facts(), c.options(), false));
+        all.back().is_confirmed = !c.facts().info->has(command_flags::readonly) && !c.options().unconfirmed();
+    }
+    return all;
+}
+
+std::vector<once_group> joined(const std::vector<encoded_command>& commands) {
+    const auto all = of_store(commands);
+    return join_slots(all, group_once(all, once_scope::harmful, true));
+}
+
+TEST(once_groups, confirmed_writes_of_different_slots_are_joined) {
+    const auto a = set("a", "1").encoded();
+    const auto b = set("b", "1").encoded();
+    EXPECT_EQ(commands_of(joined({a, incr("c").encoded(), get("a").encoded(), b, get("c").encoded()})),
+              (index_lists{{0, 1, 3, 4}}));
+    EXPECT_EQ(commands_of(joined({a, get("b").encoded()})), index_lists{});
+    EXPECT_EQ(commands_of(joined({incr("a").confirmed_by(0).encoded(), b})), (index_lists{{0}}));
+}
+
+TEST(once_groups, joined_write_passes_no_command_that_it_has_to_follow) {
+    const auto a = set("a", "1").encoded();
+    const auto b = set("b", "1").encoded();
+    const auto c = set("c", "1").encoded();
+    const auto d = set("d", "1").encoded();
+    for (const auto& between : {set("c", "0").within(1s).encoded(), set("c", "0").repeatable().encoded(),
+                                raw("PUBLISH", "news", "x").encoded(), raw("FLUSHDB").encoded()}) {
+        const index_lists found = commands_of(joined({a, b, between, c, d}));
+        EXPECT_EQ((index_lists{found.front(), found.back()}), (index_lists{{0, 1}, {3, 4}})) << between.bytes();
+    }
+}
+
+TEST(once_groups, joined_groups_are_limited_in_size_and_few_are_small) {
+    std::vector<encoded_command> commands;
+    commands.reserve(2100);
+    for (int i = 0; i < 2100; ++i) commands.push_back(set("k" + std::to_string(i), "1").encoded());
+    EXPECT_EQ(joined(commands).size(), 3U);
+    for (std::size_t i = 2; i < commands.size(); i += 3) commands[i] = ping().encoded();
+    EXPECT_EQ(std::ranges::count_if(joined(commands), [](const once_group& g) { return g.spans_slots; }), 4);
+}
+
+TEST(once_groups, refused_group_is_divided_into_its_parts_or_by_key) {
+    const std::vector commands{incr("a").encoded(), set("b", "1").encoded(), incr("a").encoded(),
+                               incr("{a}1").encoded()};
+    const auto all = of_store(commands);
+    const once_group whole = joined(commands).at(0);
+    EXPECT_EQ(commands_of(divide(whole, all, key_places::by_slot)), (index_lists{{0, 2, 3}, {1}}));
+    const auto by_key = divide(whole, all, key_places::by_proxy);
+    EXPECT_EQ(commands_of(by_key), (index_lists{{0, 2}, {1}, {3}}));
+    EXPECT_TRUE(by_key.at(1).is_single);
+}
+
 TEST(once_groups, slot_with_a_harmful_command_goes_together) {
     const std::vector<encoded_command> commands{get("a").encoded(), get("b").encoded(), incr("a").encoded(),
                                                 set("b", "1").encoded(), get("a").encoded()};
