@@ -46,6 +46,15 @@ void once_attempts::release_earlier_records() noexcept {
     earlier_records_.clear();
 }
 
+bool once_attempts::holds_writes() const noexcept {
+    return is_safe_ || (has_record_elsewhere_ && !once_of(engine_).has_had_record_elsewhere());
+}
+
+// A record for any slot is in slot 0.
+void once_attempts::note_record() const noexcept {
+    once_of(engine_).note_record(has_record_elsewhere_ && place_.call->facts().slot != 0);
+}
+
 std::size_t once_attempts::history_of(routing::node_id node) const noexcept {
     return engine_.connect_state_of(node).offsets.history();
 }

@@ -125,7 +125,7 @@ void once_call::enter_order() {
     const bool by_key =
         !engine_.has_waiters() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
     const bool is_followed_anyway = engine_.runs_once() && call_.is_confirmed();
-    engine_.order().once_calls().enter(place_, by_key, attempts_.is_safe_to_repeat() && !is_followed_anyway);
+    engine_.order().once_calls().enter(place_, by_key, attempts_.holds_writes() && !is_followed_anyway);
     if (!call_.order.named || attempts_.earlier().empty()) return;
     features::once_records& records = once_of(engine_).records;
     reserved_ = records.take(whole_.facts().slot);
@@ -169,7 +169,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         return;
     }
     answered_by_ = call_.answered_by();
-    once_of(engine_).note_record();
+    attempts_.note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
         engine_.counters().found_done += attempts_.shared_by() != nullptr ? attempts_.shared_by()->open_calls() : 1;
         engine_.report().tell(
