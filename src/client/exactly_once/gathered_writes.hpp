@@ -1,4 +1,4 @@
-// The confirmed writes that have started in this turn, and may share their requests. See decision 048.
+// The writes with a record that have started in this turn, and may share their requests. See decision 048.
 //
 // They are sent at the end of the turn, when there are enough for one request, and before any other command that has to
 // follow one of them. So no write waits for a later one. Requires the engine's lock.

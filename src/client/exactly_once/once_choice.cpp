@@ -15,11 +15,18 @@ namespace {
 
 using features::once_form;
 
-// For a command with once_form::one. Only a write that waits for replicas shares its request, and only in a client
-// whose other writes cannot overtake it. Otherwise a write for one key could make those for other keys fail.
-bool may_share_request(engine& e, const request& r) {
+// Later writes can overtake a write that waits for no replica, and then it fails if its shared request is divided. So
+// it only shares where that happens for reasons that would make it fail by itself, too: not for TRYAGAIN, an OOM that
+// is retried, or a record that it could do without.
+bool may_share_unconfirmed(engine& e, const request& r, bool is_safe) {
+    return !is_safe && once_of(e).sharing_scope().spans_slots && form_of_group(e, r) == once_form::several;
+}
+
+// For a command with once_form::one.
+bool may_share_request(engine& e, const request& r, bool is_safe) {
     if (!e.runs_once() || r.has_caller() || r.is_part() || r.memory() != nullptr || r.leases() != nullptr) return false;
-    return (r.is_confirmed() || once_of(e).least_replicas_for(r.facts()) != 0) && !r.wants(demand::no_redirects) &&
+    const bool is_confirmed = r.is_confirmed() || once_of(e).least_replicas_for(r.facts()) != 0;
+    return (is_confirmed || may_share_unconfirmed(e, r, is_safe)) && !r.wants(demand::no_redirects) &&
            features::may_share_call({r.bytes(), &r.facts()}, r.own());
 }
 
@@ -40,7 +47,7 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for,
             return why;
         }
     }
-    if (plan.form() == once_form::one && may_share_request(e, r)) {
+    if (plan.form() == once_form::one && may_share_request(e, r, is_safe)) {
         r.substitute_by(std::make_unique<sharing_write>(e, r, is_safe));
         r.order.shares_request = true;
         return nullptr;

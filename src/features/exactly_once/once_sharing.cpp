@@ -61,4 +61,12 @@ bool ends_sharing(std::string_view error) noexcept {
            error.starts_with("OOM ");
 }
 
+bool fails_if_overtaken(std::string_view error) noexcept {
+    return is_lost_script(error) || is_order_error(error);
+}
+
+bool is_lost_script(std::string_view error) noexcept {
+    return error.starts_with("NOSCRIPT ");
+}
+
 }  // namespace valkeyxx::features

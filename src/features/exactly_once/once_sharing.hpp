@@ -1,5 +1,5 @@
 // Which separate calls share one request and one record. Each call of a script costs the server ten times as much as a
-// small write, so confirmed writes that start together are sent together. See decision 048.
+// small write, so writes that start together are sent together. See decision 048.
 #pragma once
 
 #include <cstddef>
@@ -42,5 +42,10 @@ void take_group(std::span<const sharing_call> all, std::size_t first, const shar
 [[nodiscard]] bool is_slot_refusal(std::string_view error) noexcept;
 /// Whether some calls of a request that gets this error may fare better by themselves.
 [[nodiscard]] bool ends_sharing(std::string_view error) noexcept;
+/// Whether a request that gets this error fails if a later write for one of its keys has run. Calls that can be
+/// overtaken then end their sharing, so that only those for that key fail.
+[[nodiscard]] bool fails_if_overtaken(std::string_view error) noexcept;
+/// Whether the server lacks the script.
+[[nodiscard]] bool is_lost_script(std::string_view error) noexcept;
 
 }  // namespace valkeyxx::features

@@ -1,4 +1,4 @@
-// Confirmed writes that start together share a script call and a record, and each keeps its own result. The calls of a
+// Writes that start together share a script call and a record, and each keeps its own result. The calls of a
 // test start before its event loop runs, so they start in one turn.
 #include <gtest/gtest.h>
 
@@ -132,6 +132,18 @@ TEST_F(once_sharing, each_call_gets_its_own_reply_or_error) {
         EXPECT_EQ(c->statistics().under_way, 0U);
         EXPECT_EQ(replica.admin()({"HGET", "c", "f"}), "v");
     }
+}
+
+TEST_F(once_sharing, writes_that_wait_for_no_replica_share_a_call_too) {
+    settings.confirmed_by = 0;
+    const auto c = connected();
+    EXPECT_EQ(c->run({raw("INCR", "a"), raw("RPUSH", "b", "x"), raw("INCR", "b"), raw("SET", "a", "5"),
+                      raw("INCR", "a"), raw("INCR", "c"), raw("GET", "a")}),
+              (texts{"1", "1", "WRONGTYPE for INCR", "OK", "6", "1", "6"}));
+    EXPECT_EQ(script_calls(node), 2);
+    ask({"SCRIPT", "FLUSH"});
+    EXPECT_EQ(c->run({raw("INCR", "a"), raw("INCR", "c"), raw("SET", "a", "0"), raw("GET", "c")}),
+              (texts{"NOSCRIPT for INCR", "2", "OK", "2"}));
 }
 
 TEST_F(once_sharing, other_options_names_and_large_commands_have_their_own_calls_in_order) {
@@ -298,6 +310,16 @@ TEST_F(once_sharing_in_cluster, node_that_is_used_as_a_single_server_gets_record
             EXPECT_EQ(c.run(writes()), expected) << protocol;
         }
     }
+}
+
+TEST_F(once_sharing_in_cluster, later_write_does_not_overtake_a_call_that_is_refused_for_its_slots) {
+    config one = config_to(home.port());
+    one.repeat = repeat_policy::exactly_once;
+    one.protocol = 2;
+    caller c{std::in_place_type<async_client>, one};
+    c.run({raw("GET", key)});
+    EXPECT_EQ(c.run({raw("INCR", first), raw("INCR", key), raw("SET", first, "5"), raw("GET", first)}),
+              (texts{"1", "1", "OK", "5"}));
 }
 
 }  // namespace

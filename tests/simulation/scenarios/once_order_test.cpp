@@ -12,7 +12,8 @@ namespace {
 struct the_record_of_a_write {
     the_record_of_a_write() {
         call(c, append("k", "0")).value();
-        call(c, get("k")).value();  // Now the question about the eviction policy has its reply, too.
+        call(c, incr("other")).value();  // Now the client knows that its record can be in any slot.
+        call(c, get("k")).value();       // Now the question about the eviction policy has its reply, too.
         only.set_round_trip(100ms);
     }
 
@@ -44,7 +45,7 @@ SCENARIO(the_record_of_a_write, is_reused_although_each_write_names_the_one_befo
     EXPECT_EQ(writes.back().get().value(), 201);
     auto& keys = servers.world().keys;
     const auto records = keys.record("one more") - keys.keys().size();  // they are numbered after the keys
-    EXPECT_EQ(records, 5U);
+    EXPECT_EQ(records, 6U);                                             // with that of the write before the handshake
 }
 
 struct a_refused_script {

@@ -213,11 +213,14 @@ SCENARIO(a_pipeline_apart, gives_back_the_connection_of_its_retry) {
 struct a_repeated_write {
     a_repeated_write() {
         call(c, append("k", "0")).value();
+        call(c, incr("other")).value();  // Now the client knows that its record can be in any slot.
         call(c, get("k")).value();
         servers.world().on_answer = [this](const simulation::call& answered, std::string_view /*reply*/) {
             if (answered.word(0) == "EVAL" && !std::exchange(is_lost, true)) only.node().scripts.clear();
         };
     }
+    // Its options keep it from sharing a script call with the second.
+    pending_number start_first() { return start(c, append("k", "a").within(1min)); }
 
     deployment servers{one_server};
     server& only = servers.primary();
@@ -227,7 +230,7 @@ struct a_repeated_write {
 
 SCENARIO_FOR(a_repeated_write, whose_script_is_lost_runs_before_a_later_read, bool has_arrived, false, true) {
     has_arrived ? only.connections.lose_next_reply() : only.connections.drop_packets();
-    const auto first = start(c, append("k", "a"));
+    const auto first = start_first();
     const auto second = start(c, append("k", "b"));
     EXPECT_EQ(call(c, get("k")).value(), "0ab");
     EXPECT_EQ(first.get().value(), 2);
@@ -236,7 +239,7 @@ SCENARIO_FOR(a_repeated_write, whose_script_is_lost_runs_before_a_later_read, bo
 
 SCENARIO(a_repeated_write, whose_script_is_lost_does_not_run_after_a_later_write_without_a_record) {
     only.connections.drop_packets();
-    const auto first = start(c, append("k", "a"));
+    const auto first = start_first();
     const auto second = start(c, append("k", "b"));
     pass(10ms);
     c.disconnect();
@@ -251,7 +254,7 @@ struct a_refused_repeat : a_repeated_write {
     auto start_repeat(bool has_run) {
         only.set_round_trip(100ms);
         if (!has_run) only.connections.drop_packets();
-        std::ignore = start(c, append("k", "a"));
+        std::ignore = start_first();
         auto repeated = start(c, append("k", "b"));
         pass(75ms);
         c.disconnect();

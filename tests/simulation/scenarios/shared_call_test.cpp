@@ -160,5 +160,55 @@ SCENARIO(shared_call, close_ends_writes_that_were_not_sent) {
     EXPECT_EQ(c.statistics().under_way, 0U);
 }
 
+struct without_replicas {
+    without_replicas() {
+        for (int i = 0; i < 2; ++i) call(c, incr("first")).value();
+        only.forget_commands();
+    }
+
+    deployment servers{one_server};
+    server& only = servers.primary();
+    async_client c{servers.settings("repeat=exactly_once&command_timeout=30s")};
+};
+
+SCENARIO(without_replicas, writes_that_share_a_call_count_once_if_its_reply_is_lost) {
+    only.connections.lose_next_reply();
+    std::deque<pending_number> all;
+    for (const char* const key : {"a", "b", "c"}) all.push_back(start(c, incr(key)));
+    for (const pending_number& each : all) EXPECT_EQ(each.get().value(), 1);
+    EXPECT_EQ(c.statistics().found_done, 3U);
+    EXPECT_EQ(only.count_of("EVAL") + only.count_of("EVALSHA"), 2);
+}
+
+SCENARIO(without_replicas, write_that_overtakes_a_lost_script_fails_only_the_call_for_its_key) {
+    only.node().scripts.clear();
+    const auto overtaken = start(c, append("a", "1"));
+    const auto other = start(c, append("b", "1"));
+    const auto later = start(c, set("a", "2"));
+    const auto next = start(c, append("b", "2"));
+    const auto beside_it = start(c, append("c", "1"));
+    const auto read = start(c, get("b"));
+    EXPECT_EQ(ending_of(overtaken.get()), "server_error, not run");
+    EXPECT_EQ(other.get().value(), 1);
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(next.get().value(), 2);
+    EXPECT_EQ(beside_it.get().value(), 1);
+    EXPECT_EQ(read.get().value(), "12");
+    EXPECT_EQ(only.value_of("a"), "2");
+}
+
+SCENARIO(without_replicas, writes_without_a_record_do_not_wait_for_shared_calls) {
+    only.set_round_trip(100ms);
+    for (int i = 0; i < 20; ++i) {
+        start(c, append("a", "1"));
+        start(c, append("b", "1"));
+        start(c, set("a", "2"));
+    }
+    const auto last = start(c, get("a"));
+    EXPECT_EQ(last.get().value(), "2");
+    EXPECT_LT(last.took(), 200ms);
+    EXPECT_EQ(only.count_of("EVALSHA"), 20);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::shared_call_test

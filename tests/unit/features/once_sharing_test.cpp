@@ -53,6 +53,13 @@ TEST(once_sharing, depends_on_what_is_known_about_the_servers) {
     EXPECT_EQ(groups_of(calls, {.places = key_places::by_proxy}), "01 2 3 4");
 }
 
+TEST(once_sharing, only_refusals_that_keep_the_order_fail_an_overtaken_request) {
+    for (const auto* error : {"NOSCRIPT No matching script.", "ONCEORDER an earlier request has not run"})
+        EXPECT_TRUE(fails_if_overtaken(error)) << error;
+    for (const auto* error : {"LOADING x", "READONLY x", "BUSY x", "ONCECLOCK 1"})
+        EXPECT_FALSE(fails_if_overtaken(error)) << error;
+}
+
 TEST(once_sharing, no_call_passes_one_with_other_options) {
     const auto usual = raw("INCR", "a");
     for (const auto& other : {usual.within(1s), usual.confirmed_by(2), usual.retry(retry_on::nothing)}) {
