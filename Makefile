@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-footprint bench-isolation bench-large bench-patterns bench-replicas bench-ycsb format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws store backlog docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-footprint bench-isolation bench-large bench-patterns bench-replicas bench-ycsb format tidy install-deps clean
 
 ##@ Start here
 
@@ -74,6 +74,9 @@ laws: ## Check the four laws in the simulation, with 50,000 seeds from a random 
 
 store: ## Check in the simulation that confirmed exactly-once writes are linearizable, with 50,000 new seeds; RUNS=, SEED=
 	@scripts/test/seeds.sh store "$(or $(RUNS),50000)" $(SEED)
+
+backlog: ## Check in the simulation that thousands of open calls survive a repeated fault with linear work, with 5,000 new seeds; RUNS=, SEED=
+	@scripts/test/seeds.sh backlog "$(or $(RUNS),5000)" $(SEED)
 
 fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on the nodes, and draw it
 	@scripts/bench/fleet.sh

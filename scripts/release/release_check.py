@@ -69,8 +69,8 @@ def current_commit() -> str | None:
 
 def all_checks() -> Checks:
     platforms, servers = "scripts/test/platforms.sh", "scripts/servers/servers.sh"
-    targets = ("laws", "store", "package", "fuzz", "failovers", "maintenance", "scaling", "networks", "boost",
-               "opentelemetry")
+    targets = ("laws", "store", "backlog", "package", "fuzz", "failovers", "maintenance", "scaling", "networks",
+               "boost", "opentelemetry")
     checks = {name: ["make", name] for name in targets}
     checks |= {f"long-{name}": ["scripts/test/long.sh", name] for name in ("asan", "tsan")}
     # CI has run the tests on the system's server.

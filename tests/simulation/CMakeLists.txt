@@ -24,6 +24,19 @@ if(VALKEYXX_SIMULATION_COVERAGE)
   target_link_options(valkeyxx_client_simulated PUBLIC --coverage)
 endif()
 
+# The client counts its work: machine/work.hpp. So does src/routing, which is compiled once more for that. The linker
+# takes the first definition of each function, so this copy stands before valkeyxx_part_logic.
+file(GLOB_RECURSE routing CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/routing/*.cpp)
+add_library(valkeyxx_routing_simulated OBJECT ${routing})
+target_link_libraries(valkeyxx_routing_simulated PUBLIC valkeyxx_routing)
+target_link_options(valkeyxx_routing_simulated PUBLIC LINKER:--allow-multiple-definition)
+valkeyxx_compiled_together(valkeyxx_routing_simulated 100)
+target_compile_options(valkeyxx_routing_simulated PRIVATE -O1 -UNDEBUG)
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_routing_simulated)
+foreach(counted valkeyxx_client_simulated valkeyxx_routing_simulated)
+  target_compile_options(${counted} PRIVATE -fsanitize-coverage=trace-pc)
+endforeach()
+
 # The servers, the network and the client's machine, for both programs.
 file(GLOB world CONFIGURE_DEPENDS
   freshness.cpp history.cpp moves.cpp scheduler.cpp world.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
@@ -33,17 +46,20 @@ valkeyxx_compiled_together(valkeyxx_simulated_world 100)
 valkeyxx_warnings(valkeyxx_simulated_world)
 target_compile_options(valkeyxx_simulated_world PRIVATE -O1)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_simulated_world)
-set(simulated valkeyxx_simulated_world valkeyxx_client_simulated ${pure_modules} Boost::headers)
+set(simulated
+  valkeyxx_client_simulated valkeyxx_routing_simulated valkeyxx_simulated_world ${pure_modules} Boost::headers)
 
 file(GLOB engine CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp)
 list(REMOVE_ITEM engine ${world} ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
 file(GLOB laws CONFIGURE_DEPENDS laws/*.cpp)
 file(GLOB store CONFIGURE_DEPENDS store/*.cpp)
-add_executable(valkeyxx_simulation main.cpp ${engine} ${laws} ${store})
+file(GLOB backlog CONFIGURE_DEPENDS backlog/*.cpp)
+add_executable(valkeyxx_simulation main.cpp ${engine} ${laws} ${store} ${backlog})
 target_link_libraries(valkeyxx_simulation PRIVATE ${simulated} valkeyxx_dialogues valkeyxx_histories)
 set_source_files_properties(${engine} PROPERTIES UNITY_GROUP engine)
 set_source_files_properties(${laws} PROPERTIES UNITY_GROUP laws)
 set_source_files_properties(${store} PROPERTIES UNITY_GROUP store)
+set_source_files_properties(${backlog} PROPERTIES UNITY_GROUP backlog)
 set_target_properties(valkeyxx_simulation PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
 valkeyxx_warnings(valkeyxx_simulation)
 target_compile_options(valkeyxx_simulation PRIVATE -O1)
@@ -65,6 +81,8 @@ add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:$<C
 set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:$<CONFIG:Release>,1000,50>)
 set_tests_properties(simulation.store PROPERTIES LABELS simulation TIMEOUT 600)
+add_test(NAME simulation.backlog COMMAND valkeyxx_simulation --backlog --runs $<IF:$<CONFIG:Release>,150,10>)
+set_tests_properties(simulation.backlog PROPERTIES LABELS simulation TIMEOUT 600)
 # The checker rejects a history soon if the clients lack one of the two settings.
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)

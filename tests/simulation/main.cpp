@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backlog/backlog_run.hpp"
 #include "cost.hpp"
 #include "dialogue_run.hpp"
 #include "fingerprint.hpp"
@@ -36,6 +37,7 @@ struct options {
     bool only_engine = false;
     bool only_laws = false;
     bool store = false;
+    bool backlog = false;
     store::left_out without = store::left_out::nothing;
     std::optional<laws::known_fault> sought;
     wishes wanted;
@@ -55,6 +57,8 @@ constexpr const char* usage =
     "                           [--engine | --laws [--find KNOWN_FAULT]]\n"
     "       valkeyxx_simulation --store [--runs N] [--first-seed S] [--seed X [--verbose]] [--profile FAULT]\n"
     "                           [--keep-going] [--without confirmed_by | --without exactly_once]\n"
+    "       valkeyxx_simulation --backlog [--runs N] [--first-seed S] [--seed X [--verbose]] [--profile FAULT]\n"
+    "                           [--keep-going]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
     "       valkeyxx_simulation --dialogues\n";
 
@@ -120,6 +124,8 @@ options parse(int argc, char** argv) {
             o.only_laws = true;
         } else if (name == "--store") {
             o.store = true;
+        } else if (name == "--backlog") {
+            o.backlog = true;
         } else if (name == "--without") {
             o.without = setting_named(text());
         } else if (name == "--find") {
@@ -146,6 +152,8 @@ options parse(int argc, char** argv) {
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
     if (o.without != store::left_out::nothing && !o.store) refuse("--without needs --store");
+    if (o.backlog && !o.wanted.profile.empty() && !backlog::is_trouble(o.wanted.profile))
+        refuse(o.wanted.profile + " is no fault of --backlog; there are" + backlog::trouble_names());
     if (o.sought && !o.only_laws) refuse("--find needs --laws");
     if (o.only_laws && !o.runs_laws()) refuse("--laws excludes --engine, --failovers, --replicas and --nodes");
     return o;
@@ -287,6 +295,31 @@ bool run_store(const options& o) {
     return rejected == 0;
 }
 
+// True: all seeds have passed.
+bool run_backlog(const options& o) {
+    std::size_t runs = 0, violated = 0, compared = 0, commands = 0, failed = 0;
+    double most_growth = 0;
+    const auto count = [&](const backlog::outcome& r) {
+        ++runs;
+        violated += r.violation ? 1 : 0;
+        compared += r.growth != 0 ? 1 : 0;
+        commands += r.commands;
+        failed += r.failed;
+        most_growth = std::max(most_growth, r.growth);
+    };
+    for (std::uint64_t seed = o.first_seed; seed < o.first_seed + o.runs; ++seed) {
+        note_seed(o, seed, " --backlog");
+        const auto run_with = [&](trace::mode m) {
+            return backlog::run(backlog::make_backlog_plan(seed, o.wanted.profile), m);
+        };
+        if (!goes_on_after(o, seed, run_with, count)) break;
+    }
+    std::printf("%zu runs with a backlog (%zu violated): %zu commands, %zu failed\n", runs, violated, commands, failed);
+    std::printf("in %zu runs that were compared, four times the calls cost at most %.1f times the work\n", compared,
+                most_growth);
+    return violated == 0;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -300,6 +333,7 @@ int main(int argc, char** argv) {
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // a run that dies loses no line
     if (o.store) return run_store(o) ? 0 : 1;
+    if (o.backlog) return run_backlog(o) ? 0 : 1;
     const auto begin = std::chrono::steady_clock::now();
     totals engine;
     laws::summary whole;

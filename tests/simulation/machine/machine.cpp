@@ -4,6 +4,8 @@
 #include <cassert>
 #include <utility>
 
+#include "machine/work.hpp"
+
 namespace valkeyxx::simulation {
 
 void wakeup::sleep_until(time_point deadline) {
@@ -54,7 +56,9 @@ void machine::wake_at(time_point when, simulated_thread& who) {
 void machine::run(simulated_thread& who) {
     ++who.turns_;
     running_ = &who;
+    client_work.counts = true;
     who.fiber_.resume();
+    client_work.counts = false;
     running_ = nullptr;
     if (!who.finished()) return;
     who.ended_.notify();
