@@ -46,12 +46,19 @@ void draw_trouble(backlog_plan& b, dice& random, std::string_view profile) {
     b.end = random.percent(70) ? ending::release : random.percent(50) ? ending::deadline : ending::close;
 }
 
+enum class layout : std::uint8_t { single, sentinel, cluster };
+
+layout draw_layout(trouble fault, dice& random) {
+    const auto lot = random.below(10);
+    if (lot >= 6 || fault >= trouble::migration) return layout::cluster;
+    return lot < 2 ? layout::sentinel : layout::single;
+}
+
 // A call may cost a round trip of its own, so round trips are short.
-void draw_backlog_servers(backlog_plan& b, dice& random) {
+void draw_backlog_servers(backlog_plan& b, dice& random, layout servers) {
     plan& p = b.servers;
-    const auto layout = random.below(10);
-    p.single = layout < 6 && b.fault < trouble::migration;
-    p.sentinels = layout < 2 && p.single ? 3 : 0;
+    p.single = servers != layout::cluster;
+    p.sentinels = servers == layout::sentinel ? 3 : 0;
     p.shards = p.single ? 1 : 3;
     p.chunks = 2 * p.shards;
     p.node_timeout = 15s;
@@ -64,14 +71,17 @@ void draw_backlog_servers(backlog_plan& b, dice& random) {
     p.wire.kernel_timeouts = true;
 }
 
-void draw_backlog_settings(backlog_plan& b, dice& random) {
+writes_are draw_writes(trouble fault, dice& random) {
+    const bool is_about_scripts = fault == trouble::lost_scripts || fault == trouble::no_records;
+    return static_cast<writes_are>(random.between(is_about_scripts ? 1 : 0, 2));
+}
+
+void configure_client(backlog_plan& b) {
     config& c = b.servers.client;
     c.seeds = {{.host = "seed.sim", .port = b.servers.sentinels != 0 ? sentinel_port : std::uint16_t{6379}}};
     if (b.servers.sentinels != 0) c.service = service_name;
     c.cluster = !b.servers.single;
     if (b.end != ending::deadline) c.command_timeout = 60s;
-    const bool is_about_scripts = b.fault == trouble::lost_scripts || b.fault == trouble::no_records;
-    b.writes = static_cast<writes_are>(random.between(is_about_scripts ? 1 : 0, 2));
     if (b.writes != writes_are::plain) c.repeat = repeat_policy::exactly_once;
     if (b.writes == writes_are::stored) c.confirmed_by = 1;
 }
@@ -102,6 +112,41 @@ void draw_load(backlog_plan& b, dice& random) {
     b.keys = random.one_of(numbers_of_keys);
     b.hash_tags = random.percent(60) ? 0 : random.between<std::size_t>(1, 3);
     b.warms_up = random.percent(70);
+}
+
+// Chance would rarely choose these.
+struct hard_case {
+    trouble fault;
+    std::size_t rounds;
+    writes_are writes;
+    std::vector<kind> pattern;
+    std::size_t pipeline_size;
+    std::size_t keys;
+    std::size_t calls;
+};
+
+std::vector<hard_case> hard_cases() {
+    using enum kind;
+    using enum trouble;
+    using enum writes_are;
+    return {{reset, 2, plain, {set, set, set, set, set, set, set, set, set, mget}, 2, 60, 400},
+            {reset, 3, plain, {pipeline}, 2, 2, 5000},
+            {no_records, 1, stored, {set}, 2, 0, 3000},
+            {failover, 1, exactly_once, {set, incr, get}, 2, 1, 30'000},
+            {few_replicas, 1, stored, {pipeline}, 16, 0, 200},
+            {slow_migration, 1, exactly_once, {pipeline}, 2, 1, 200}};
+}
+
+void state_hard_case(backlog_plan& b, const hard_case& c, dice& random) {
+    b.fault = c.fault;
+    b.rounds = c.rounds;
+    b.gap = 100ms;
+    draw_backlog_servers(b, random, c.fault < trouble::migration ? layout::single : layout::cluster);
+    b.writes = c.writes;
+    b.pattern = c.pattern;
+    b.batch.assign(c.pipeline_size, c.writes == writes_are::exactly_once ? kind::incr : kind::set);
+    b.keys = c.keys;
+    b.calls = c.calls;
 }
 
 }  // namespace
@@ -152,10 +197,15 @@ backlog_plan make_backlog_plan(std::uint64_t seed, std::string_view profile) {
     dice random{seed ^ 0xBAC'C106ULL};
     backlog_plan b;
     b.servers.seed = seed;
-    draw_trouble(b, random, profile);
-    draw_backlog_servers(b, random);
-    draw_backlog_settings(b, random);
-    draw_load(b, random);
+    if (const auto stated = hard_cases(); profile.empty() && seed - 1 < stated.size()) {
+        state_hard_case(b, stated[seed - 1], random);
+    } else {
+        draw_trouble(b, random, profile);
+        draw_backlog_servers(b, random, draw_layout(b.fault, random));
+        b.writes = draw_writes(b.fault, random);
+        draw_load(b, random);
+    }
+    configure_client(b);
     return b;
 }
 
