@@ -79,6 +79,10 @@ set_tests_properties(simulation.scenarios PROPERTIES LABELS simulation TIMEOUT 6
 add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:$<CONFIG:Release>,6000,300>)
 add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:$<CONFIG:Release>,1200,100>)
 set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
+# Only a connection that is held up delivers writes long after they have failed.
+add_test(NAME simulation.late_writes
+  COMMAND valkeyxx_simulation --laws --profile hold_up --runs $<IF:$<CONFIG:Release>,300,35>)
+set_tests_properties(simulation.late_writes PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:$<CONFIG:Release>,1000,50>)
 set_tests_properties(simulation.store PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.backlog COMMAND valkeyxx_simulation --backlog --runs $<IF:$<CONFIG:Release>,150,10>)

@@ -11,8 +11,21 @@ void caller::run_until(const bool& stop) {
     while (true) {
         stage_.servers.computer.sleep_for(random_.between(duration{}, stage_.plan.think));  // think time
         if (stop) return calls_.check_lent_memory();
+        const auto first = static_cast<call_number>(stage_.calls.all().size() + 1);
         perform(random_.one_of(stage_.plan.activities));
         calls_.wait();
+        if (stage_.has_fault(fault::hold_up) || stage_.has_fault(fault::cut_client)) overwrite_failed_write(first);
+    }
+}
+
+// While the network may still deliver a write that has failed.
+void caller::overwrite_failed_write(call_number first) {
+    for (call_number n = first; stage_.calls.knows(n); ++n) {
+        const call_record& r = stage_.calls.of(n);
+        if (r.what != verb::set && r.what != verb::append) continue;
+        if (r.by != party::old_client || !r.failure || !r.failure->may_have_run() || !r.seen.empty()) continue;
+        calls_.run(draw(write_for(r.key), r.key));
+        return;
     }
 }
 

@@ -18,6 +18,7 @@ class caller {
 
   private:
     void perform(activity what);
+    void overwrite_failed_write(call_number first);
     void command();
     void burst();
     void pipeline();

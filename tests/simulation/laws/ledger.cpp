@@ -208,6 +208,9 @@ void ledger::note_if_wrong(const call& c, std::string_view moved) {
 }
 
 void ledger::answered(const call& c, std::string_view reply) {
+    ++turns_;
+    const bool is_about_other_client = c.word(0) == "CLIENT" && (c.word(1) == "LIST" || c.word(1) == "KILL");
+    if (is_about_other_client && reply.starts_with("-NOPERM") && !first_lack_of_rights_) first_lack_of_rights_ = turns_;
     if (reply.starts_with("-MOVED ")) note_if_wrong(c, reply.substr(1, reply.find('\r') - 1));
     const std::vector<call_number> ran = std::exchange(running_, {});
     std::vector<call_number> all = ran;
@@ -219,6 +222,8 @@ void ledger::answered(const call& c, std::string_view reply) {
         call_record& r = records_[n - 1];
         sighting s;
         s.when = scheduler::now();
+        s.turn = turns_;
+        s.is_late = c.s.given_up;
         s.by = &c.n;
         s.foreign = c.w.deployment != 0;
         s.as_primary = c.n.is_primary();

@@ -68,6 +68,7 @@ struct call_options {
 /// A server has answered the command, or a request that contains it.
 struct sighting {
     time_point when;
+    std::uint64_t turn = 0;  ///< among all answers of the run; tells the order of those at the same time
     const node* by = nullptr;
     bool foreign = false;     ///< in another deployment
     bool as_primary = false;  ///< by its own belief
@@ -77,6 +78,7 @@ struct sighting {
     std::string refusal;
     node_set sent_to = 0;  ///< the node that a MOVED or ASK names
     bool ran = false;
+    bool is_late = false;    ///< the client had closed the connection
     bool ambiguous = false;  ///< it is known by its key, and may be that of another call
     bool had_blocked = false;
     bool doubled = false;                 ///< it has run on data that has an earlier run of it
@@ -163,6 +165,10 @@ class ledger {
 
     [[nodiscard]] const std::deque<call_record>& all() const noexcept { return records_; }
     [[nodiscard]] const std::vector<wrong_redirect>& wrong_redirects() const noexcept { return wrong_redirects_; }
+    /// Whether a node has refused CLIENT LIST or CLIENT KILL for lack of rights before that answer.
+    [[nodiscard]] bool has_lacked_client_rights(const sighting& before) const noexcept {
+        return first_lack_of_rights_ && *first_lack_of_rights_ < before.turn;
+    }
     [[nodiscard]] bool knows(call_number n) const noexcept { return n != 0 && n <= records_.size(); }
     [[nodiscard]] const call_record& of(call_number n) const noexcept { return records_[n - 1]; }
     [[nodiscard]] std::string describe(const call_record& r) const;
@@ -179,6 +185,8 @@ class ledger {
     timeline& history_;
     std::deque<call_record> records_;
     std::vector<wrong_redirect> wrong_redirects_;
+    std::uint64_t turns_ = 0;
+    std::optional<std::uint64_t> first_lack_of_rights_;
     std::vector<call_number> without_number_;                  // and without a result
     std::map<const link*, std::vector<call_number>> blocked_;  // the calls that the blocked command of each is for
     std::vector<call_number> running_;                         // in the request that a node is answering

@@ -1,4 +1,5 @@
-// A part of the law "no harm": a plain connection runs the commands of a burst in their order.
+// A part of the law "no harm": a plain connection runs the commands of a burst in their order, and a write that has
+// failed never runs after a later one.
 #include <algorithm>
 #include <chrono>
 #include <map>
@@ -84,9 +85,66 @@ void check_cached_read(stage& s, const std::vector<const call_record*>& before, 
     }
 }
 
+// Blocking commands have no order.
+bool is_ordered_write(const call_record& r) {
+    return r.by != party::other_client && (r.what == verb::set || r.what == verb::append || r.what == verb::push);
+}
+
+// The result of a write between MULTI and EXEC is that of EXEC. Null: there is none.
+const call_record* result_of(const stage& s, const call_record& write) {
+    if (write.how != way::queued || !write.succeeded()) return &write;
+    const auto& all = s.calls.all();
+    const auto exec = std::find_if(all.begin() + write.number, all.end(), [&write](const call_record& r) {
+        return r.what == verb::exec && r.about == write.number;
+    });
+    return exec == all.end() ? nullptr : &*exec;
+}
+
+bool has_lane_of_its_key(const stage& s, const call_record& write) {
+    if (s.settings().lanes == 1) return true;
+    const auto has_several_slots = [&write](const call_record& r) {
+        return r.batch == write.batch && r.what == verb::read_many;
+    };
+    return write.how < way::session && (s.plan.is_cluster() || std::ranges::none_of(s.calls.all(), has_several_slots));
+}
+
+// If both were in progress at once, they have an order only within a burst or a pipeline. The rules for refusals decide
+// about a run on a connection that the client still has.
+bool must_run_first(const stage& s, const call_record& failed, const sighting& run, const call_record& later) {
+    if (!has_lane_of_its_key(s, failed) || !has_lane_of_its_key(s, later)) return false;
+    if (result_of(s, failed)->ended_before(later)) return true;
+    const bool is_in_burst = failed.burst != 0 && failed.burst == later.burst;
+    const bool is_in_pipeline = failed.how == way::pipeline && failed.batch == later.batch;
+    return run.is_late && (is_in_pipeline || (is_in_burst && !failed.options.apart && !later.options.apart));
+}
+
+void check_failed_write(stage& s, const call_record& failed, const sighting& run) {
+    const auto& all = s.calls.all();
+    for (auto later = all.begin() + failed.number; later != all.end() && later->started <= run.when; ++later) {
+        if (later->by != failed.by || later->key != failed.key || !is_ordered_write(*later)) continue;
+        const sighting* const before = later->last_run();
+        if (before == nullptr || before->by != run.by || before->turn >= run.turn) continue;
+        const call_record* const result = result_of(s, *later);
+        if (result == nullptr || !result->succeeded() || !must_run_first(s, failed, run, *later)) continue;
+        if (s.settings().protocol == 2 || s.calls.has_lacked_client_rights(*before))
+            return s.found.except(excuse::late_write);
+        return s.violates(symptom::out_of_order, failed,
+                          "it has failed, and has run at " + in_ms(run.when) + ", after " + s.calls.describe(*later));
+    }
+}
+
+void check_failed_writes(stage& s) {
+    for (const call_record& r : s.calls.all()) {
+        const sighting* const run = is_ordered_write(r) ? r.last_run() : nullptr;
+        const call_record* const result = run != nullptr ? result_of(s, r) : nullptr;
+        if (result != nullptr && result->failure) check_failed_write(s, r, *run);
+    }
+}
+
 }  // namespace
 
 void check_order(stage& s) {
+    check_failed_writes(s);
     std::map<call_number, std::vector<const call_record*>> bursts;
     for (const call_record& r : s.calls.all()) {
         if (!has_order(s, r)) continue;
