@@ -44,7 +44,6 @@ enum class excuse : std::uint8_t {
 /// The client could do better. A fault leaves this list when it is mended.
 enum class known_fault : std::uint8_t {
     lost_script,
-    timeouts_in_other_slots,
     reading_transaction,
     left_after_read_only,
     lane_at_replica,
@@ -97,7 +96,6 @@ static_assert(excuses.size() == static_cast<std::size_t>(excuse::changed_nothing
 /// In the order of `known_fault`.
 inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "lost_script", 40},
-    {law::no_harm, "timeouts_in_other_slots", 1},
     {law::no_harm, "reading_transaction", 1},
     {law::no_harm, "left_after_read_only", 1},
     {law::no_harm, "lane_at_replica", 3},

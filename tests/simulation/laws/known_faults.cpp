@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdint>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -46,20 +44,6 @@ bool is_reading_transaction(const failed_call& f) {
     return f.call.how == way::transaction && std::ranges::all_of(f.siblings, &call_record::reads) &&
            (f.says("the first attempt may still reach") ||
             (f.says("was not confirmed") && f.has_met_broken_connection()));
-}
-
-// Once writes for two slots have timed out, a pipeline takes them for writes to every slot.
-bool has_timeouts_in_other_slots(const failed_call& f) {
-    if (f.call.how != way::pipeline || f.call.failed_with(errc::timed_out)) return false;
-    std::set<std::uint16_t> slots;
-    call_number last = 0;
-    for (const call_record& r : f.run.calls.all()) {
-        if (r.batch != f.call.batch || !r.writes() || !r.failed_with(errc::timed_out) || !r.failure->may_have_run())
-            continue;
-        slots.insert(f.run.servers.keys.keys()[r.key].slot);
-        last = r.number;
-    }
-    return slots.size() > 1 && last > f.siblings.front()->number;
 }
 
 bool has_left_after_read_only(const failed_call& f, const plain_outcome& plain) {
@@ -236,7 +220,6 @@ bool follows_call_in_pause_of_former_node(const failed_call& f) {
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
     if (was_overtaken_without_script(f)) return known_fault::lost_script;
     if (is_reading_transaction(f)) return known_fault::reading_transaction;
-    if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
     if (is_in_lane_at_replica(f) || is_refused_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f))
         return known_fault::lane_at_replica;
