@@ -5,6 +5,8 @@
 // the handshake. So the end of a connection only counts if the server has replied on that connection before. After an
 // end without any reply, the next handshake begins with PING, and waits for its reply.
 //
+// INFO is left out first, after one end. The rest stays until a handshake without INFO has ended, too.
+//
 //   greeting_memory m;
 //   m.hung_up(m.next(), false);   // m.next(): PING, then everything
 //   m.hung_up(m.next(), true), m.hung_up(m.next(), true);
@@ -27,10 +29,14 @@ class greeting_memory {
     struct plan {
         greeting words = greeting::all;
         bool pings_first = false;
+        bool with_info = false;  ///< of next(): INFO may be sent. Otherwise: it was sent
     };
 
     /// What to send on the next connection.
-    [[nodiscard]] plan next() const noexcept { return {checks_ ? greeting::all : words_, pings_first_}; }
+    [[nodiscard]] plan next() const noexcept {
+        const greeting words = checks_ ? greeting::all : words_;
+        return {.words = words, .pings_first = pings_first_, .with_info = words == greeting::all && in_a_row_ == 0};
+    }
 
     /// The server has closed the connection during the handshake, without an error reply. True: another attempt should
     /// follow at once, since the cause may be the handshake.
@@ -42,6 +48,7 @@ class greeting_memory {
             return !with.pings_first;
         }
         if (with.words != next().words) return with.words < next().words;  // Another connection has found that out.
+        if (with.with_info) in_a_row_ = 0;  // It is never the last of those that are enough.
         if (++in_a_row_ < enough) return true;
         in_a_row_ = 0;
         if (checks_) {

@@ -126,7 +126,7 @@ handshake::round handshake::first_round() {
     want_tracking(r);
     say_where(r, expect::said_again);
     ask_for_id(r);
-    ask_for_run_id(r);
+    if (settings_.wants_run_id != run_id_wish::never) ask_for_run_id(r);
     return r;
 }
 
@@ -200,7 +200,8 @@ void handshake::on_node_id(reply_view reply) {
 
 // Optional: a server that does not tell it is not checked.
 void handshake::ask_for_run_id(round& r) {
-    if (!settings_.wants_run_id || settings_.words != greeting::all) return;
+    if (settings_.words != greeting::all) return;
+    has_sent_info_ = true;
     append(r, {"INFO", "SERVER"});
     expected_.push_back(expect::run_id);
 }
@@ -272,7 +273,7 @@ handshake::round handshake::resp2_round() {
     ask_favours(r);               // again after a fallback: before AUTH they were refused
     want_redirect(r);
     ask_for_id(r);
-    ask_for_run_id(r);
+    if (settings_.wants_run_id == run_id_wish::always) ask_for_run_id(r);
     return r;
 }
 
@@ -373,6 +374,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             break;
         case expect::run_id:
             run_id_ = run_id_in(reply);
+            hides_run_id_ = run_id_.empty() && !is_refused_for_now(reply);
             break;
         case expect::slots:
             is_unidentified_ = is_refused_for_now(reply);

@@ -40,6 +40,13 @@ class membership {
 /// Whether the reply says that the server is busy, loads its data or cannot save. It may accept the command later.
 [[nodiscard]] bool is_refused_for_now(reply_view reply);
 
+/// When the handshake sends INFO SERVER: see handshake::run_id().
+enum class run_id_wish : std::uint8_t {
+    never,
+    with_client_id,  ///< only together with HELLO 3, whose reply has the ID of the connection
+    always,
+};
+
 /// What the handshake sends.
 struct handshake_settings {
     std::string username = {};     ///< empty: the server's default user
@@ -71,7 +78,7 @@ struct handshake_settings {
     bool pings_first = false;  ///< begin with PING, and send the rest after its reply
     /// Refuse a node to which it objects, before `commands` are sent. nullptr: any node will do.
     membership* members = nullptr;
-    bool wants_run_id = false;  ///< send INFO SERVER: see run_id()
+    run_id_wish wants_run_id = run_id_wish::never;
 };
 
 /// AUTH with user and password, or for the default user with the password alone.
@@ -102,7 +109,9 @@ class handshake {
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
     /// Whether the last reply belonged to the request after the expected one, which gets no reply.
     [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
-    [[nodiscard]] greeting_memory::plan plan() const noexcept { return {settings_.words, settings_.pings_first}; }
+    [[nodiscard]] greeting_memory::plan plan() const noexcept {
+        return {.words = settings_.words, .pings_first = settings_.pings_first, .with_info = has_sent_info_};
+    }
     [[nodiscard]] bool has_reply() const noexcept { return has_reply_; }
     /// What the other end is, once done. Requires `wants_redirect`, so that ROLE is asked in RESP2.
     [[nodiscard]] peer_kind peer() const noexcept { return peer_.kind(); }
@@ -122,7 +131,9 @@ class handshake {
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
     /// From INFO; empty: it was not asked, or has not told it.
     [[nodiscard]] const std::string& run_id() const noexcept { return run_id_; }
-    /// The server does not know that command, as a proxy may. It is not checked.
+    /// Whether it was asked, and has not told it for a reason that stays.
+    [[nodiscard]] bool hides_run_id() const noexcept { return hides_run_id_; }
+    /// The server does not know CLUSTER MYID, as a proxy may. It is not checked.
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
     /// The server could not say yet whether it is a member.
     [[nodiscard]] bool is_unidentified() const noexcept { return is_unidentified_; }
@@ -201,6 +212,8 @@ class handshake {
     bool is_unidentified_ = false;
     bool is_anonymous_ = false;
     bool has_checked_identity_ = false;
+    bool has_sent_info_ = false;
+    bool hides_run_id_ = false;
     std::string node_id_;
     std::string run_id_;
     std::string not_tracking_ = "RESP2 does not support invalidation messages";

@@ -48,6 +48,7 @@ std::optional<answer> answer_greeting(const std::vector<std::string>& request, s
     for (const auto* name : {"AUTH", "CLIENT", "SELECT", "READONLY"}) {
         if (is_command(request, name)) return resp::status("OK");
     }
+    if (request == std::vector<std::string>{"INFO", "SERVER"}) return resp::bulk("# Server\r\n");
     if (!is_command(request, "HELLO")) return std::nullopt;
     const bool is_resp3 = request.size() > 1 && request[1] == "3";
     const std::vector<std::pair<std::string, std::string>> facts{{resp::bulk("server"), resp::bulk("valkey")},

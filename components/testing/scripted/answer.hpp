@@ -36,7 +36,8 @@ struct answer {
 };
 
 /// The usual answer to what clients send by themselves when they connect: HELLO 2 and 3, AUTH, CLIENT, SELECT,
-/// READONLY, PING; none for any other request. Lets a handler speak of its own subject only.
+/// READONLY, PING, INFO SERVER (without a run ID); none for any other request. Lets a handler speak of its own subject
+/// only.
 /// @param mode  as in HELLO's reply: standalone, cluster or sentinel
 std::optional<answer> answer_greeting(const std::vector<std::string>& request, std::string_view mode = "standalone");
 

@@ -29,6 +29,7 @@
 #include "protocol/connect_command.hpp"
 #include "protocol/greeting_memory.hpp"
 #include "protocol/peer_evidence.hpp"
+#include "protocol/run_id_memory.hpp"
 #include "routing/question_memory.hpp"
 #include "routing/replication/offset_memory.hpp"
 #include "routing/router.hpp"
@@ -72,6 +73,7 @@ struct node_tally {
 struct node_connect_state {
     protocol::address_memory<io::address> addresses;
     protocol::greeting_memory words;
+    protocol::run_id_memory run_id;
     routing::question_memory questions;
     routing::offset_memory offsets;
     std::optional<bool> in_cluster;  ///< as the last reply to HELLO has said

@@ -375,23 +375,30 @@ void sentinel_updater::finish(io::time_point now) {
 
 // --- outdated host names ---------------------------------------------------------------------------------------------
 
+bool sentinel_updater::knows_primary_by_name() const {
+    const routing::node_id primary = engine_.router().primary(0);
+    return primary != routing::no_node && !io::stream::address_of(engine_.router().at(primary));
+}
+
 void sentinel_updater::met_server(std::string_view run_id) {
+    if (!knows_primary_by_name()) return;
     const auto now = io::clock::now();
     if (discovery_.run_ids().doubt(run_id)) ask_again(std::max({earliest_, name_check_.pace.due(), now}), now);
 }
 
 void sentinel_updater::check_name(io::time_point now) {
-    const routing::node_id primary = engine_.router().primary(0);
-    if (stopped_ || primary == routing::no_node || io::stream::address_of(engine_.router().at(primary))) return;
+    if (stopped_ || !knows_primary_by_name()) return;
     engine_.timers().add(name_check_, std::max(name_check_.pace.due(), now));
 }
 
 void sentinel_updater::leave_other_servers(io::time_point now) {
     const routing::node_id primary = engine_.router().primary(0);
     const error why{errc::client_closed, "the name has led to another server than the one that the sentinels monitor"};
+    const bool is_named = knows_primary_by_name();  // The primary may have changed since check_name().
     bool has_doubt = false;
     bool has_left = false;
     leave_server(engine_, primary, why, [&](const connection& c) {
+        if (!is_named) return false;
         const bool leaves = discovery_.run_ids().rule_out(c.greeting().run_id(), c.ready_at());
         has_doubt = has_doubt || discovery_.run_ids().doubt(c.greeting().run_id());
         has_left = has_left || leaves;

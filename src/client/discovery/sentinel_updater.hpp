@@ -89,6 +89,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void announced(const topology::sentinel_event& event) override;
     void deaf() override;
     void forget_unlisted();
+    [[nodiscard]] bool knows_primary_by_name() const;
     void check_name(io::time_point now);
     void leave_other_servers(io::time_point now);
     void expect_switch(const endpoint& told_by, io::time_point now);

@@ -114,6 +114,27 @@ INSTANTIATE_TEST_SUITE_P(questions, at_single_server,
 
 class each_reaction : public ::testing::TestWithParam<reaction> {};
 
+TEST_P(each_reaction, to_info_leaves_the_rest_of_the_handshake_and_is_remembered) {
+    std::atomic<int> infos{0};
+    std::atomic<int> redirects{0};
+    const auto usual = reacting("INFO", GetParam());
+    sharding_proxy proxy{[&](int connection, const request& r) {
+                             infos += begins_with(r, "INFO SERVER") ? 1 : 0;
+                             redirects += begins_with(r, "CLIENT CAPA") ? 1 : 0;
+                             return usual(connection, r);
+                         },
+                         1};
+    client c{config_to(proxy.front().port())};
+    std::vector<session> all;
+    const auto connect = [&] { all.emplace_back(c.new_session()).execute(incr("n")); };
+    for (int i = 0; i < 2; ++i) connect();
+    EXPECT_GT(infos.exchange(0), 0);
+    redirects = 0;
+    for (int i = 0; i < 3; ++i) connect();
+    EXPECT_EQ(infos, 0);
+    EXPECT_EQ(redirects, 3);
+}
+
 TEST_P(each_reaction, leaves_a_cluster_usable) {
     for (const char* const question : {"CLUSTER INFO", "CLUSTER MYID", "COMMAND"}) {
         SCOPED_TRACE(question);

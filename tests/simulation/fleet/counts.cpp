@@ -11,6 +11,7 @@ namespace {
 // With default options. Whatever else a client sends counts as its own command.
 bool is_handshake(const std::vector<std::string_view>& words) {
     if (words[0] == "CLIENT") return words.size() > 1 && words[1] == "SETINFO";
+    if (words[0] == "INFO") return words.size() > 1 && words[1] == "SERVER";
     return words[0] == "HELLO" || words[0] == "READONLY";
 }
 

@@ -90,6 +90,44 @@ TEST(own_questions, write_is_not_repeated_unless_its_connection_is_known_to_be_c
     });
 }
 
+TEST(own_questions, run_id_is_not_needed) {
+    for (const layout& shape : {one_server, three_shards, three_sentinels}) {
+        own_questions::with_each_answer(shape, {"INFO", "SERVER"}, [](deployment& servers) {
+            async_client c{servers.settings("cache=yes")};
+            own_questions::count_for(50ms, c);
+            servers.primary().connections.close();
+            pass(1s);
+            own_questions::count_for(50ms, c);
+            for (int i = 0; i < 2; ++i) call(c, get("b").cached(30s)).value();
+            EXPECT_EQ(servers.count_of("GET"), 1) << "the handshake has kept CLIENT TRACKING";
+        });
+    }
+}
+
+SCENARIO(own_questions, run_id_is_asked_for_once_a_minute_without_the_right) {
+    deployment servers{one_server};
+    servers.primary().node().forbidden = {"INFO"};
+    client c{servers.settings()};
+    for (int i = 0; i < 10; ++i) {
+        c.execute(incr("n"));
+        c.disconnect();
+        pass(10s);
+    }
+    EXPECT_EQ(servers.primary().count_of("INFO SERVER"), 2);
+}
+
+SCENARIO(own_questions, run_id_is_asked_for_by_each_connection_that_has_an_id_and_may_write) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.execute(incr("n"));
+    c.execute(incr("n").apart());
+    EXPECT_EQ(servers.primary().count_of("INFO SERVER"), 2);
+    client{servers.settings("protocol=2")}.execute(incr("n"));
+    subscriber listening = c.subscriber();
+    listening.subscribe("news");
+    EXPECT_EQ(servers.primary().count_of("INFO SERVER"), 2);
+}
+
 TEST(own_questions, confirmed_writes_need_no_offsets) {
     for (const layout& shape : {one_server_with_replica, three_shards, three_sentinels}) {
         own_questions::with_each_answer(shape, {"INFO", "REPLICATION"}, [](deployment& servers) {

@@ -221,7 +221,7 @@ SCENARIO(store, confirmed_blocking_command_follows_the_redirect_of_a_former_prim
     pass(200ms);
     const auto popped = start(c, raw<std::vector<std::string>>("BLPOP", "b", 1).confirmed_by(1));
     EXPECT_EQ(ending_of(popped.get()), "ok");
-    EXPECT_LE(servers.primary().count_of("INFO"), 2);
+    EXPECT_LE(servers.primary().count_of("INFO REPLICATION"), 2);
 }
 
 // The connection knows the replication ID from before the failback. The first SET is no write that still needs it.

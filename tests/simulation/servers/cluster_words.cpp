@@ -226,7 +226,7 @@ void role(const world& w, const node& n, std::string& out) {
 
 void information(world& w, const node& n, int protocol, std::string& out) {
     std::string text = std::string{"# Server\r\nvalkey_version:8.0.1\r\nserver_mode:"} +
-                       (w.settings.single ? "standalone" : "cluster") + "\r\nrun_id:" + n.id() +
+                       (w.settings.single ? "standalone" : "cluster") + "\r\nrun_id:" + n.run_id() +
                        "\r\navailability_zone:" + n.zone() + "\r\n\r\n" + replication_section(w, n);
     text += std::string{"loading:"} + (n.loading() ? "1" : "0") +
             "\r\n\r\n# Cluster\r\ncluster_enabled:" + (w.settings.single ? "0" : "1") + "\r\n";

@@ -226,6 +226,7 @@ void node::become(process p) {
     });
     switch (p) {
         case process::up:
+            if (before == process::down || before == process::off) ++restarts_;
             if (before == process::frozen) world_.net.resume(*this);
             if (before == process::frozen || before == process::stopped) {
                 for (const auto& l : std::vector{links_}) serve(*l);
@@ -248,6 +249,11 @@ void node::become(process p) {
             for (const auto& l : std::exchange(links_, {})) l->vanish();
             break;
     }
+}
+
+std::string node::run_id() const {
+    const std::string text = std::to_string(restarts_) + "a" + std::to_string(world_.deployment * 10'000 + index_);
+    return std::string(40 - text.size(), '0') + text;
 }
 
 void node::drop_clients() {

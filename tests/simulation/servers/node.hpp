@@ -55,6 +55,8 @@ class node final : public listener {
 
     [[nodiscard]] int index() const noexcept { return index_; }
     [[nodiscard]] const std::string& id() const noexcept { return id_; }
+    /// Of its process: no other node has it, and it changes with each start.
+    [[nodiscard]] std::string run_id() const;
     void take_id_of(const node& other) { id_ = other.id_; }
     [[nodiscard]] std::string name() const;
     [[nodiscard]] std::string zone() const { return index_ % 2 == 0 ? "zone-a" : "zone-b"; }
@@ -209,6 +211,7 @@ class node final : public listener {
     world& world_;
     int index_;
     std::string id_;
+    int restarts_ = 0;
     process state_ = process::up;
     std::vector<std::shared_ptr<link>> links_;
     std::vector<std::shared_ptr<link>> blocked_;  // in the order in which they began to wait

@@ -63,7 +63,21 @@ TEST(greeting_memory, takes_one_step_for_many_connections_that_end_together) {
     greeting_memory m;
     const auto first = m.next();
     for (int i = 0; i < 16; ++i) EXPECT_TRUE(m.hung_up(first, true));
+    const auto second = m.next();
+    EXPECT_EQ(second.words, greeting::all);
+    for (int i = 0; i < 16; ++i) EXPECT_TRUE(m.hung_up(second, true));
     EXPECT_EQ(m.next().words, greeting::needed);
+}
+
+TEST(greeting_memory, leaves_out_info_before_anything_else) {
+    greeting_memory m;
+    EXPECT_TRUE(m.next().with_info);
+    EXPECT_TRUE(m.hung_up(m.next(), true));
+    EXPECT_FALSE(m.next().with_info);
+    EXPECT_EQ(m.next().words, greeting::all);
+    m.worked(greeting::all);
+    EXPECT_FALSE(m.checks());
+    EXPECT_TRUE(m.next().with_info);
 }
 
 TEST(greeting_memory, gives_up_if_every_handshake_ends_the_connection) {

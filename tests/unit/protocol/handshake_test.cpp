@@ -475,7 +475,7 @@ const std::string role_of_replica =
 TEST(handshake, takes_the_run_id_if_the_server_tells_it) {
     const auto run_id_after = [](const std::string& info) {
         handshake_settings settings;
-        settings.wants_run_id = true;
+        settings.wants_run_id = run_id_wish::with_client_id;
         handshake h{settings};
         EXPECT_EQ(h.start().bytes, request({"HELLO", "3"}) + set_info + request({"INFO", "SERVER"}));
         for (const char* const reply : {hello_reply, "+OK\r\n", "+OK\r\n"})
@@ -486,6 +486,29 @@ TEST(handshake, takes_the_run_id_if_the_server_tells_it) {
     EXPECT_EQ(run_id_after(testing::bulk("# Server\r\nrun_id:cafe\r\ntcp_port:6379\r\n")), "cafe");
     EXPECT_EQ(run_id_after(testing::bulk("# Server\r\ntcp_port:6379\r\n")), "");
     EXPECT_EQ(run_id_after("-NOPERM not allowed\r\n"), "");
+}
+
+TEST(handshake, knows_whether_the_run_id_stays_hidden) {
+    const auto is_hidden_after = [](const std::string& info) {
+        handshake h{{.wants_run_id = run_id_wish::with_client_id}};
+        h.start();
+        for (const char* const reply : {hello_reply, "+OK\r\n", "+OK\r\n"}) h.on_reply(reply_from(reply));
+        EXPECT_EQ(h.on_reply(reply_from(info)), status::done);
+        return h.hides_run_id();
+    };
+    EXPECT_FALSE(is_hidden_after(testing::bulk("# Server\r\nrun_id:cafe\r\n")));
+    EXPECT_FALSE(is_hidden_after("-BUSY a script runs\r\n"));
+    EXPECT_TRUE(is_hidden_after(testing::bulk("# Server\r\n")));
+    EXPECT_TRUE(is_hidden_after("-NOPERM not allowed\r\n"));
+    EXPECT_TRUE(is_hidden_after("-ERR unknown command\r\n"));
+}
+
+TEST(handshake, asks_for_the_run_id_in_resp2_only_if_it_is_always_wanted) {
+    for (const run_id_wish wish : {run_id_wish::with_client_id, run_id_wish::always}) {
+        handshake h{{.resp3 = false, .wants_run_id = wish}};
+        EXPECT_EQ(h.start().bytes.ends_with(request({"INFO", "SERVER"})), wish == run_id_wish::always);
+        EXPECT_EQ(h.plan().with_info, wish == run_id_wish::always);
+    }
 }
 
 TEST(handshake, fails_if_the_reply_to_role_refuses_the_connection) {

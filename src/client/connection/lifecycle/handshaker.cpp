@@ -71,13 +71,36 @@ void handshaker::shake_hands(const credentials& with) {
     settings.words = plan.words;
     settings.pings_first = plan.pings_first;
     if (!context_.one_shard()) settings.members = this;
-    settings.wants_run_id = settings.must_be_primary && !io::stream::address_of(owner_.at()) &&
-                            !context_.connect_state_of(owner_.node()).withholds(command_id::info, io::clock::now());
+    if (plan.with_info) settings.wants_run_id = wish_for_run_id();
     settings.username = with.username;
     settings.password = with.password;
     handshake_.emplace(settings);
     send(handshake_->start());
     if (stage_ == stage::handshaking) socket_.await_readable();
+}
+
+bool handshaker::checks_name() const {
+    return context_.of_service() && !context_.is_sentinel(owner_.node()) && !owner_.reading() &&
+           !io::stream::address_of(owner_.at());
+}
+
+// Connections that can carry writes need it, and those that ask about them. That holds in a cluster, too: a node keeps
+// its ID when it restarts, but uses the same IDs for connections again.
+protocol::run_id_wish handshaker::wish_for_run_id() const {
+    using wish = protocol::run_id_wish;
+    const node_connect_state& node = context_.connect_state_of(owner_.node());
+    const auto now = io::clock::now();
+    if (!node.run_id.may_ask(now) || node.withholds(command_id::info, now)) return wish::never;
+    if (checks_name()) return wish::always;
+    const bool never_writes = context_.is_sentinel(owner_.node()) || owner_.reading() || owner_.is_listener_only();
+    return never_writes ? wish::never : wish::with_client_id;
+}
+
+void handshaker::keep_run_id(io::time_point now) {
+    run_id_ = handshake_->run_id();
+    protocol::run_id_memory& memory = context_.connect_state_of(owner_.node()).run_id;
+    if (!run_id_.empty()) memory.told();
+    if (handshake_->hides_run_id()) memory.declined(now);
 }
 
 void handshaker::authorize(const result<credentials>& answer) {
@@ -128,7 +151,9 @@ bool handshaker::handshake_reply(reply_view reply) {
 
 bool handshaker::hung_up() noexcept {
     assert(stage_ == stage::handshaking);
-    return context_.connect_state_of(owner_.node()).words.hung_up(handshake_->plan(), handshake_->has_reply());
+    node_connect_state& node = context_.connect_state_of(owner_.node());
+    if (handshake_->plan().with_info && handshake_->has_reply()) node.run_id.hung_up(io::clock::now());
+    return node.words.hung_up(handshake_->plan(), handshake_->has_reply());
 }
 
 bool handshaker::is_known(std::string_view id) const noexcept {
@@ -186,7 +211,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     client_id_ = handshake_->client_id();
     subscribed_ = handshake_->listening();
     node_id_ = handshake_->node_id();
-    run_id_ = handshake_->run_id();
+    keep_run_id(now);
     is_anonymous_ = handshake_->is_anonymous();
     is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
     at_replica_ = handshake_->at_replica();
@@ -206,7 +231,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     may_be_proxy_ = peer != protocol::peer_kind::one_server;
     if (!owner_.reading()) node.peer = peer;  // The handshake for reads may not ask for the role.
     node.words.worked(handshake_->plan().words);
-    incomplete_ = handshake_->incomplete() || node.words.checks();
+    incomplete_ = handshake_->incomplete() || node.words.checks() || (node.run_id.is_suspect(now) && checks_name());
     repeat_after_ = incomplete_
                         ? std::clamp<io::clock::duration>(2 * repeat_after_, first_incomplete, longest_incomplete)
                         : io::clock::duration{};

@@ -63,7 +63,8 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
     /// The ID of the node in its cluster; empty: it was not asked, or has not told it.
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
-    /// Of a primary that sentinels know by a host name; empty: it is another server, or has not told it.
+    /// The ID of the server's process, in which client_id() is valid; empty: it was not asked, or has not told it. It
+    /// stays after the end of the connection, until the next handshake has succeeded.
     [[nodiscard]] const std::string& run_id() const noexcept { return run_id_; }
     /// See protocol::handshake::is_anonymous().
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
@@ -89,6 +90,10 @@ class handshaker final : private protocol::membership {
     enum class stage : std::uint8_t { none, authorizing, handshaking };
 
     void shake_hands(const credentials& with);
+    // Whether the node is a primary that sentinels know by a host name.
+    [[nodiscard]] bool checks_name() const;
+    [[nodiscard]] protocol::run_id_wish wish_for_run_id() const;
+    void keep_run_id(io::time_point now);
     void send(const protocol::handshake::round& round);
     [[nodiscard]] error refusal(const error& why) const;
     void say_auth(const credentials& with);
