@@ -228,16 +228,18 @@ void scatter::begin_wait() {
     add_waits_apart();
 }
 
-// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart, or
-// were confirmed.
+// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart, in a session
+// or as a blocking command, or were confirmed.
 void scatter::add_waits_apart() {
     std::vector<routing::node_id> nodes;
+    std::vector<routing::node_id> covered;
     std::vector<std::shared_ptr<connection>> all;
     for (const destination& to : destinations_) {
         const routing::node_id node = to.node;
         if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
         nodes.push_back(node);
         if (!writes_of(engine_).connections_apart(node, all)) return;
+        if (writes_of(engine_).exclusive_connections(node, all)) covered.push_back(node);
         const commit_group* const group = commits_of(engine_).group_of(node);
         if (group == nullptr) continue;
         for (const auto& link : group->links()) {
@@ -255,6 +257,7 @@ void scatter::add_waits_apart() {
                                  .lease = &leases.lease_for(node, false)});
     }
     wait_->asks_apart = true;
+    wait_->asks_exclusive = std::move(covered);
 }
 
 std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
@@ -267,7 +270,7 @@ std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) c
         why = routing::error_for(routing::wait_ledger::doubt::retried);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
     if (!why && has_reply && to.leases != nullptr && !to.counts_on.is(*p.wire.on)) {
-        why = base::brief_error(errc::connection_lost, "the connection of a write that ran apart has ended");
+        why = base::brief_error(errc::connection_lost, "the exclusive connection of a write has ended");
     }
     if (!why) return std::nullopt;
     return engine_.with_circumstances(p, *why, executed::no);

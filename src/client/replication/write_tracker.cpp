@@ -1,6 +1,8 @@
 #include "client/replication/write_tracker.hpp"
 
+#include <algorithm>
 #include <new>
+#include <tuple>
 #include <utility>
 
 #include "client/engine/engine.hpp"
@@ -30,10 +32,10 @@ void write_tracker::written(const request& r) noexcept {
         written_apart(r, on);
     } else {
         if (!routing::is_replicated(r.facts())) return;
-        ledger_.wrote(on.node(), !on.exclusive());
-        if (!on.exclusive()) {
-            ledger_.wrote_as(on.node(), r.number());
-            forget_carriers_before(r, on.node());
+        if (on.exclusive()) {
+            written_exclusively(r, on);
+        } else {
+            written_shared(r, on.node());
         }
     }
     if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) ledger_.wrote_before(on.node());
@@ -43,6 +45,71 @@ void write_tracker::written(const request& r) noexcept {
         ledger_.is_not_owner(on.node());
     }
     if (ran_apart) engine_.apart().review();  // The result of awaits_write() may have changed.
+}
+
+// The write may have changed nothing. So earlier exclusive connections stay until one WAIT was sent there.
+void write_tracker::written_shared(const request& r, routing::node_id node) noexcept {
+    ledger_.wrote(node, true);
+    ledger_.wrote_as(node, r.number());
+    forget_carriers_before(r, node);
+    exclusive_writes& before = exclusive_[node];
+    before.shared_until = engine_.counters().commands;
+    std::erase_if(before.carriers, [](const exclusive_carrier& c) { return c.was_asked; });
+    for (exclusive_carrier& c : before.carriers) c.is_last = false;
+}
+
+void write_tracker::written_exclusively(const request& r, connection& on) noexcept {
+    const routing::node_id node = on.node();
+    if (connection* const shared = engine_.nodes().shared_connection(node); shared != nullptr) {
+        assume_writes(*shared);
+        if (shared->has_carried_commands()) std::ignore = shared->take_writes();  // The ledger knows them now.
+    }
+    auto& carriers = exclusive_[node].carriers;
+    forget_ended_exclusive(node);
+    ledger_.wrote(node, false);
+    if (follows_shared_writes(r, node)) ledger_.follows_shared_writes(node);
+    std::erase_if(carriers, [&on](const exclusive_carrier& c) { return c.on.is(on); });
+    if (!on.ready()) return ledger_.exclusive_connection_ended(node);
+    try {
+        carriers.push_back({.on = connection_mark{on}});
+    } catch (const std::bad_alloc&) {
+        ledger_.exclusive_connection_ended(node);
+    }
+}
+
+// Before the first WAIT, the ends of plain writes are not known. So any command that overlaps may be such a write.
+bool write_tracker::follows_shared_writes(const request& r, routing::node_id node) const noexcept {
+    if (r.number() <= exclusive_[node].shared_until) return false;
+    if (engine_.tracks_all_for().has(tracking::wait)) return true;
+    const connection* const shared = engine_.nodes().shared_connection(node);
+    if (shared != nullptr && shared->backlog() != 0) return false;
+    return r.session() != nullptr || r.number() >= engine_.counters().commands;
+}
+
+void write_tracker::forget_ended_exclusive(routing::node_id node) noexcept {
+    std::erase_if(exclusive_[node].carriers, [&](const exclusive_carrier& c) {
+        if (c.on.open()) return false;
+        if (c.is_last) ledger_.exclusive_connection_ended(node);
+        return true;
+    });
+}
+
+bool write_tracker::exclusive_connections(routing::node_id node, std::vector<std::shared_ptr<connection>>& into) {
+    reserve(engine_.router().known_nodes());
+    for (const exclusive_carrier& c : exclusive_[node].carriers) {
+        if (const auto on = c.on.open(); on && engine_.exclusive().is_free(*on) && on->has_rested()) on->look_for_end();
+    }
+    forget_ended_exclusive(node);
+    bool has_all = ledger_.can_ask_exclusive(node);
+    for (exclusive_carrier& c : exclusive_[node].carriers) {
+        if (auto on = c.on.open(); engine_.exclusive().is_free(*on)) {
+            if (std::ranges::find(into, on) == into.end()) into.push_back(std::move(on));
+            c.was_asked = true;
+        } else if (c.is_last) {
+            has_all = false;
+        }
+    }
+    return has_all;
 }
 
 void write_tracker::written_apart(const request& r, connection& on) noexcept {
@@ -104,7 +171,12 @@ void write_tracker::sent_again(const request& r, routing::node_id from, const ro
 
 void write_tracker::assume_writes(const connection& shared) noexcept {
     if (!engine_.tracks_all_for().has(tracking::wait) && shared.has_carried_commands() && shared.has_carried_writes())
-        ledger_.may_write(shared.node());
+        assume_write(shared.node());
+}
+
+void write_tracker::assume_write(routing::node_id node) noexcept {
+    ledger_.may_write(node);
+    ledger_.may_have_written_since(node);
 }
 
 void write_tracker::slots_left(routing::node_id node, const connection* shared) {
@@ -141,8 +213,9 @@ std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::sha
         if (!c || c->reading()) continue;
         if (!is_first) {
             assume_unanswered_writes(*c);
-        } else if ((c->has_carried_commands() && c->has_carried_writes()) || c->backlog() != 0) {
-            ledger_.may_write(c->node());
+        } else {
+            assume_writes(*c);
+            if (c->backlog() != 0) ledger_.may_write(c->node());
         }
     }
     engine_.tracks_all_for().add(tracking::wait);
@@ -153,8 +226,9 @@ auto write_tracker::now() const noexcept -> ticket {
     return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == io::this_thread_id()};
 }
 
-std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {
-    const auto why = ledger_.doubt_at(node, begun.begun, begun.own_exclusive);
+std::optional<error> write_tracker::objection(routing::node_id node, const ticket& begun) const noexcept {
+    const bool asks_exclusive = std::ranges::find(begun.asks_exclusive, node) != begun.asks_exclusive.end();
+    const auto why = ledger_.doubt_at(node, begun.begun, begun.own_exclusive, asks_exclusive);
     return why == routing::wait_ledger::doubt::apart && begun.asks_apart ? std::nullopt : routing::error_for(why);
 }
 

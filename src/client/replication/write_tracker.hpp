@@ -26,6 +26,7 @@ class write_tracker {
         routing::wait_ledger::ticket begun;
         bool own_exclusive;
         bool asks_apart = false;  ///< it is also sent on the connections that connections_apart() has named
+        std::vector<routing::node_id> asks_exclusive{};  ///< the nodes for which exclusive_connections() was true
     };
 
     explicit write_tracker(engine& e) noexcept : engine_{e} {}
@@ -34,6 +35,7 @@ class write_tracker {
     void reserve(std::size_t nodes) {
         ledger_.reserve(nodes);
         if (carriers_.size() < nodes) carriers_.resize(nodes);
+        if (exclusive_.size() < nodes) exclusive_.resize(nodes);
     }
     /// Whether written() must be called for writes on shared connections, as with tracking::wait. That is so for a
     /// while after a write that ran apart: WAIT counts for it only after a write on the shared connection.
@@ -59,9 +61,11 @@ class write_tracker {
     /// Adds the exclusive connections on which a WAIT for the node has to be sent, too. False: there is a write
     /// that ran apart, and that it cannot count for.
     [[nodiscard]] bool connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into);
+    /// The same for writes in sessions and writes that block. A connection is added only if it is free.
+    [[nodiscard]] bool exclusive_connections(routing::node_id node, std::vector<std::shared_ptr<connection>>& into);
     [[nodiscard]] ticket now() const noexcept;
     /// Why the count of the node cannot be trusted; nullopt: it can.
-    [[nodiscard]] std::optional<error> objection(routing::node_id node, ticket begun) const noexcept;
+    [[nodiscard]] std::optional<error> objection(routing::node_id node, const ticket& begun) const noexcept;
     void reported(routing::node_id node) noexcept { ledger_.reported(node); }
 
   private:
@@ -71,16 +75,33 @@ class write_tracker {
         std::uint64_t until;  // commands up to this number may have run before its last write
     };
 
+    // The connection of a session or of a blocking command that has carried writes.
+    struct exclusive_carrier {
+        connection_mark on;
+        bool is_last = true;     // no write on the shared connection has ended since
+        bool was_asked = false;  // by a WAIT
+    };
+    struct exclusive_writes {
+        std::vector<exclusive_carrier> carriers;
+        std::uint64_t shared_until = 0;  // commands up to this number have started before the end of a shared write
+    };
+
+    void written_shared(const request& r, routing::node_id node) noexcept;
+    void written_exclusively(const request& r, connection& on) noexcept;
+    [[nodiscard]] bool follows_shared_writes(const request& r, routing::node_id node) const noexcept;
+    void forget_ended_exclusive(routing::node_id node) noexcept;
     void written_apart(const request& r, connection& on) noexcept;
     // A replica that has this write has those that were answered before its start.
     void forget_carriers_before(const request& r, routing::node_id node) noexcept;
     void forget_ended_carriers(routing::node_id node) noexcept;
+    void assume_write(routing::node_id node) noexcept;
     void assume_writes(const connection& shared) noexcept;
     void assume_unanswered_writes(connection& shared);
 
     engine& engine_;
     routing::wait_ledger ledger_;
     std::vector<std::vector<carrier>> carriers_;  // by node
+    std::vector<exclusive_writes> exclusive_;     // by node
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
     io::thread_id exclusive_writer_{};
     std::uint64_t awaits_until_ = 0;  // the number of a command

@@ -12,7 +12,14 @@ void wait_ledger::record::replace(writes before, writes after) noexcept {
         if (*each == before) *each = after;
     }
     apart_ended = apart_ended && apart != writes::none;
+    if (exclusive == writes::none) forget_exclusive();
     not_owner = not_owner && has_writes();
+}
+
+void wait_ledger::record::forget_exclusive() noexcept {
+    exclusive = writes::none;
+    exclusive_ended = false;
+    followed_at = 0;
 }
 
 void wait_ledger::forget_reported() noexcept {
@@ -27,8 +34,12 @@ void wait_ledger::wrote(node_id node, bool on_shared_connection) noexcept {
     forget_reported();
     // A replica that has a write has all earlier ones of that server, whatever their connections.
     record& at = nodes_[node];
-    at.exclusive = on_shared_connection ? writes::none : writes::open;
-    if (on_shared_connection) at.shared = writes::open;
+    if (on_shared_connection) at.forget_exclusive();
+    (on_shared_connection ? at.shared : at.exclusive) = writes::open;
+}
+
+void wait_ledger::follows_shared_writes(node_id node) noexcept {
+    if (record& at = nodes_[node]; at.followed_at == 0) at.followed_at = ++now_;
 }
 
 void wait_ledger::wrote_apart(node_id node, std::uint64_t last_started) noexcept {
@@ -60,10 +71,13 @@ std::vector<node_id> wait_ledger::former_owners() const {
     return all;
 }
 
-auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive) const noexcept -> doubt {
+auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive, bool asks_exclusive) const noexcept
+    -> doubt {
     const record& at = nodes_[node];
     if (at.ended != writes::none) return doubt::reconnected;
-    if (at.exclusive != writes::none && (own_exclusive || at.shared != writes::open)) return doubt::other_connection;
+    const bool follows = at.followed_at != 0 && at.followed_at <= begun;
+    const bool may_be_own = own_exclusive || follows || at.shared != writes::open;
+    if (at.exclusive != writes::none && may_be_own && !asks_exclusive) return doubt::other_connection;
     if (at.retried_at > begun) return doubt::retried;
     return at.apart != writes::none ? doubt::apart : doubt::none;
 }
@@ -83,9 +97,10 @@ std::optional<error> error_for(wait_ledger::doubt why) noexcept {
                                      "it only counts for writes on its own connection, but the connection of earlier "
                                      "writes has ended: write again, or use confirmed_by() on the write");
         case doubt::other_connection:
-            return base::brief_error(errc::connection_lost,
-                                     "it only counts for writes on its own connection, but the last write ran on an "
-                                     "exclusive one (a session, a blocking command): use confirmed_by() on the write");
+            return base::brief_error(
+                errc::connection_lost,
+                "a write ran in a session or as a blocking command, and its connection has ended or is in use: "
+                "write again, or use confirmed_by() on the write");
         case doubt::apart:
             return base::brief_error(
                 errc::connection_lost,

@@ -25,7 +25,7 @@ class wait_ledger {
     enum class doubt : std::uint8_t {
         none,
         reconnected,       ///< the connection that carried writes has ended
-        other_connection,  ///< the last write ran on an exclusive connection
+        other_connection,  ///< the last write ran in a session or has blocked, and WAIT is not sent there
         apart,             ///< a write ran apart, and none has followed it on the shared connection
         retried,           ///< a write is sent again, and may run after WAIT
     };
@@ -41,6 +41,11 @@ class wait_ledger {
     void may_write(node_id node) noexcept { nodes_[node].shared = writes::open; }
     /// A write has succeeded at the node.
     void wrote(node_id node, bool on_shared_connection) noexcept;
+    /// The write on an exclusive connection that wrote() has just noted has begun after the end of all writes on the
+    /// shared connection. So the caller of those may have made it, too.
+    void follows_shared_writes(node_id node) noexcept;
+    /// The shared connection has carried a write since then, of which wrote() was not told.
+    void may_have_written_since(node_id node) noexcept { nodes_[node].followed_at = 0; }
     /// A write has succeeded that ran apart from the shared connection. It may be that of any caller.
     /// @param last_started  the number of the last command that has started so far
     void wrote_apart(node_id node, std::uint64_t last_started) noexcept;
@@ -74,9 +79,20 @@ class wait_ledger {
     [[nodiscard]] std::vector<node_id> former_owners() const;
     [[nodiscard]] ticket begin_wait() const noexcept { return now_; }
     /// A write on an exclusive connection may be that of another caller, such as a consumer of the same queue. It is no
-    /// reason for doubt if the shared connection has a new write to count for.
+    /// reason for doubt if the shared connection has a new write to count for, and it did not follow that write.
     /// @param own_exclusive  it is known to be that of this caller
-    [[nodiscard]] doubt doubt_at(node_id node, ticket begun, bool own_exclusive) const noexcept;
+    /// @param asks_exclusive  the WAIT is also sent on the connections of all such writes
+    [[nodiscard]] doubt doubt_at(node_id node, ticket begun, bool own_exclusive,
+                                 bool asks_exclusive = false) const noexcept;
+    /// Whether writes on exclusive connections can be a reason for doubt.
+    [[nodiscard]] bool has_exclusive_writes(node_id node) const noexcept {
+        return nodes_[node].exclusive != writes::none;
+    }
+    /// The connection of such a write has ended, so WAIT cannot be sent there.
+    void exclusive_connection_ended(node_id node) noexcept {
+        nodes_[node].exclusive_ended = has_exclusive_writes(node);
+    }
+    [[nodiscard]] bool can_ask_exclusive(node_id node) const noexcept { return !nodes_[node].exclusive_ended; }
     /// The caller gets the result of a WAIT at the node, be it a count or an error.
     void reported(node_id node) noexcept;
 
@@ -88,10 +104,12 @@ class wait_ledger {
         writes ended = writes::none;      // on earlier ones
         writes exclusive = writes::none;  // after the last write on the shared connection
         writes apart = writes::none;
+        bool exclusive_ended = false;
         bool apart_ended = false;
         bool not_owner = false;
         bool owes_replies = false;
         ticket retried_at = 0;
+        ticket followed_at = 0;         // see follows_shared_writes(); 0: no write does
         std::uint64_t apart_until = 0;  // commands up to this number may have run before those writes
 
         [[nodiscard]] bool has_writes() const noexcept {
@@ -99,6 +117,7 @@ class wait_ledger {
                    apart != writes::none;
         }
         void replace(writes before, writes after) noexcept;
+        void forget_exclusive() noexcept;
     };
 
     void forget_reported() noexcept;

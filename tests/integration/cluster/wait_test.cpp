@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <future>
 #include <string>
+#include <utility>
 
 #include <boost/asio/use_future.hpp>
 
@@ -102,12 +103,12 @@ TEST_F(waiting_for_replicas, counts_at_the_node_to_which_ask_has_led_the_write) 
     nodes().finish_migration(key_slot(key), other);
 }
 
-TEST_F(waiting_for_replicas, fails_after_a_write_on_an_exclusive_connection) {
+TEST_F(waiting_for_replicas, counts_for_a_write_on_an_exclusive_connection_or_fails) {
     cluster c{settings};
     c.execute(rpush(key, "job"));
     const paused_node behind{home_replica};
     ASSERT_TRUE(c.execute(blpop({key}, 1s)));
-    EXPECT_EQ(briefly(c).error(), errc::connection_lost);
+    EXPECT_EQ(briefly(c).value(), 0);
 
     session own = c.new_session();
     own.execute(set(key, "1"));
@@ -116,6 +117,83 @@ TEST_F(waiting_for_replicas, fails_after_a_write_on_an_exclusive_connection) {
     c.execute(set(key, "2"));
     EXPECT_EQ(briefly(c).value(), 0);
 }
+
+/// An asynchronous client whose write on the shared connection is at the replica, and has had no WAIT yet.
+struct after_a_shared_write : replication_test, ::testing::WithParamInterface<bool> {
+    after_a_shared_write() {
+        if (GetParam()) run(wait(0, 1ms)).value();  // the client counts writes exactly only after its first WAIT
+        run(rpush(key, "job")).value();
+        const auto offset = std::stoll(home.admin().call({"ROLE"}).items.at(1).text);
+        poll_until("the replica", [&] {
+            const auto replicas = home.admin().call({"ROLE"}).items.at(2).items;
+            return !replicas.empty() && std::stoll(replicas[0].items.at(2).text) >= offset;
+        });
+    }
+    template <class R>
+    result<R> run(command<R> what) {
+        return c.try_execute(std::move(what), boost::asio::use_future).get();
+    }
+    result<std::int64_t> count(std::chrono::milliseconds time = 50ms) {
+        return c.try_execute(wait(1, time), on_slot(key_slot(key)), boost::asio::use_future).get();
+    }
+
+    async_cluster c{settings};
+};
+
+TEST_P(after_a_shared_write, wait_counts_for_a_blocking_write) {
+    {
+        const paused_node behind{home_replica};
+        ASSERT_TRUE(run(blpop({key}, 1s)).value());
+        EXPECT_EQ(count().value(), 0);
+    }
+    EXPECT_EQ(count(stretched(4s)).value(), 1);
+}
+
+TEST_P(after_a_shared_write, wait_counts_for_a_blocking_write_although_a_write_without_effect_follows) {
+    const paused_node behind{home_replica};
+    ASSERT_TRUE(run(blpop({key}, 1s)).value());
+    EXPECT_EQ(run(del(key)).value(), 0);
+    EXPECT_EQ(count().value(), 0);
+}
+
+TEST_P(after_a_shared_write, wait_fails_while_the_connection_of_a_blocking_write_is_in_use) {
+    const paused_node behind{home_replica};
+    ASSERT_TRUE(run(blpop({key}, 1s)).value());
+    const auto next = c.try_execute(blpop({key}, 0s), boost::asio::use_future);
+    wait_for_blocked(home, 1);
+    EXPECT_EQ(count().error(), errc::connection_lost);
+}
+
+TEST_P(after_a_shared_write, wait_fails_while_a_session_has_the_connection_of_its_write) {
+    auto own = c.new_session();
+    {
+        const paused_node behind{home_replica};
+        own.execute(del(key), boost::asio::use_future).get();
+        EXPECT_EQ(count().error(), errc::connection_lost);
+    }
+    run(set(key, "1")).value();
+    EXPECT_EQ(count(stretched(4s)).value(), 1);
+}
+
+TEST_P(after_a_shared_write, wait_counts_for_a_later_write_while_a_session_is_open) {
+    auto own = c.new_session();
+    own.execute(del(key), boost::asio::use_future).get();
+    run(set(key, "1")).value();
+    EXPECT_EQ(count(stretched(4s)).value(), 1);
+}
+
+TEST_P(after_a_shared_write, wait_counts_for_a_producer_while_a_consumer_blocks_again) {
+    run(del(key)).value();
+    auto consumed = c.execute(blpop({key}, 0s), boost::asio::use_future);
+    wait_for_blocked(home, 1);
+    run(rpush(key, "job")).value();
+    EXPECT_TRUE(consumed.get());
+    const auto next = c.try_execute(blpop({key}, 0s), boost::asio::use_future);
+    wait_for_blocked(home, 1);
+    EXPECT_EQ(count(stretched(4s)).value(), 1);
+}
+
+INSTANTIATE_TEST_SUITE_P(with_an_earlier_wait, after_a_shared_write, ::testing::Bool());
 
 TEST_F(waiting_for_replicas, counts_for_a_producer_whose_client_also_consumes) {
     cluster c{settings};

@@ -109,6 +109,29 @@ TEST_F(ledger_of_writes, lets_wait_count_for_a_shared_write_although_another_cal
     EXPECT_EQ(wait(0, false), doubt::other_connection) << "there is nothing else that it could be about";
 }
 
+TEST_F(ledger_of_writes, doubts_an_exclusive_write_that_has_followed_the_shared_ones_unless_it_is_asked_for) {
+    ledger.wrote(0, true);
+    const auto before = ledger.begin_wait();
+    ledger.wrote(0, false);
+    ledger.follows_shared_writes(0);
+    EXPECT_EQ(ledger.doubt_at(0, before, false), doubt::none);
+    EXPECT_EQ(ledger.doubt_at(0, ledger.begin_wait(), false), doubt::other_connection);
+    EXPECT_EQ(ledger.doubt_at(0, ledger.begin_wait(), true, true), doubt::none);
+    ledger.wrote(0, true);
+    ledger.wrote(0, false);
+    EXPECT_EQ(wait(0, false), doubt::none);
+}
+
+TEST_F(ledger_of_writes, cannot_ask_for_an_exclusive_write_from_the_end_of_its_connection_to_a_shared_write) {
+    ledger.wrote(0, false);
+    ledger.exclusive_connection_ended(0);
+    ledger.wrote(0, false);
+    EXPECT_FALSE(ledger.can_ask_exclusive(0));
+    ledger.wrote(0, true);
+    ledger.exclusive_connection_ended(0);
+    EXPECT_TRUE(ledger.can_ask_exclusive(0));
+}
+
 TEST_F(ledger_of_writes, doubts_a_wait_during_which_a_write_is_retried) {
     const auto begun = ledger.begin_wait();
     ledger.retries(0);
