@@ -243,7 +243,8 @@ bool once_call::keep_order(child_request& again, const error& why) const {
     again.route.attempt = call_.route.attempt;
     again.route.last_error = why;
     // A write that was given up may have been for another command of a request that is divided.
-    const bool may_be_overtaken = commands_.size() == 1 || again.has_caller() || engine_.fences().precede(again.facts());
+    const bool may_be_overtaken =
+        commands_.size() == 1 || again.has_caller() || engine_.fences().precede(again.facts());
     return engine_.order().returned(again, request_order::returning::strictly, may_be_overtaken ? &call_ : nullptr);
 }
 

@@ -160,6 +160,22 @@ TEST_F(attempt_test, remembers_that_an_earlier_try_may_have_run) {
     EXPECT_FALSE(a.may_have_run());
 }
 
+TEST_F(attempt_test, becomes_a_suspect_later_if_many_commands_were_before_it) {
+    const auto cuts_until_suspect = [&](std::size_t behind, std::size_t bytes) {
+        attempt a{read};
+        int cuts = 0;
+        for (; !a.is_suspect(); ++cuts) {
+            a.start(routes, policy);
+            a.on_lost({.sent = true, .cut_off = true, .bytes = bytes, .behind = behind}, routes, policy);
+        }
+        return cuts;
+    };
+    EXPECT_EQ(cuts_until_suspect(15, 30), 2);
+    EXPECT_EQ(cuts_until_suspect(16, 30), 3);
+    EXPECT_EQ(cuts_until_suspect(1000, 30), 5);
+    EXPECT_EQ(cuts_until_suspect(1000, least_request_limit), 1);
+}
+
 TEST_F(attempt_test, without_keys_tries_another_primary_after_a_loss) {
     EXPECT_EQ(play(keyless, {"lost unsent", "timer"}), "send b:2");
 }

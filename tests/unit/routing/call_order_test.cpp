@@ -140,7 +140,8 @@ TEST_F(ordered_calls, are_overtaken_by_a_write_that_was_given_up_before_their_re
 struct an_early_read : ordered_calls {
     explicit an_early_read(const std::vector<call_trait>& of_writes = {})
         : first{add_sent({.caller = pipeline, .traits = of_writes, .one_shard = true})},
-          early{add_sent({.keys = {"k", "b"}, .caller = pipeline, .slot = every_slot, .traits = {read}, .one_shard = true})},
+          early{add_sent(
+              {.keys = {"k", "b"}, .caller = pipeline, .slot = every_slot, .traits = {read}, .one_shard = true})},
           last{add_sent({.keys = {"b"}, .caller = pipeline, .slot = 2, .traits = of_writes, .one_shard = true})} {}
 
     void refuse_first(bool has_not_run) {
