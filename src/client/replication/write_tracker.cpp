@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
