@@ -49,7 +49,7 @@ enum class way : std::uint8_t { alone, pipeline, transaction, session, queued };
 enum class party : std::uint8_t { old_client, new_client, other_client };
 
 /// For commands with a key, and then for those without.
-enum class aim : std::uint8_t { none, primary, replica, slot, default_node, random_node, all_nodes, all_replicas };
+enum class aim : std::uint8_t { none, primary, replica, slot, default_node, random_node, every_node, all_replicas };
 
 struct call_options {
     std::optional<std::chrono::milliseconds> within;
