@@ -19,6 +19,7 @@ struct outcome {
     std::size_t failed = 0;
     std::uint64_t work = 0;  ///< in basic blocks
     double growth = 0;       ///< of the work, from the small size to the large; 0: they were not compared
+    bool has_grown_too_much = false;
     std::uint64_t fingerprint = 0;
 };
 
