@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "client/engine/requests/child_request.hpp"
@@ -37,8 +38,8 @@ class once_call final : public substitute, public child_request::parent {
     /// error.
     void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
 
-    /// How many commands it has.
-    [[nodiscard]] std::ptrdiff_t size() const noexcept { return std::ssize(commands_); }
+    /// For a group: how many commands it has after the first. Only the first call returns that, and later ones 0.
+    std::size_t take_uncounted() noexcept { return std::exchange(is_counted_, true) ? 0 : commands_.size() - 1; }
 
     // --- for calls that share it, see shared_call, and for groups of a pipeline that are divided ---
 
@@ -88,6 +89,7 @@ class once_call final : public substitute, public child_request::parent {
     request& whole_;
     const key_route route_;     // of the whole request, before it had this substitute
     bool is_optional_ = false;  // its record
+    bool is_counted_ = false;
     std::optional<features::once_records::reservation> reserved_;  // its record or its mark
     once_order::place place_;
     once_attempts attempts_;

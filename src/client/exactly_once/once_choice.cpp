@@ -67,9 +67,9 @@ bool deserves_warning(const engine& e, const request& r) noexcept {
 }  // namespace
 
 bool take_effect_once(engine& e, request& r) {
-    // Each command of a group is counted. So the numbers after that of its request are free for them.
+    // Each command of a group gets a number, which keeps it before later calls if the group is divided.
     if (r.wants(demand::for_group) && r.route.substitute)
-        e.count_commands(static_cast<const once_call&>(*r.route.substitute).size() - 1);
+        e.counters().commands += static_cast<once_call&>(*r.route.substitute).take_uncounted();
     if (r.facts().how == handling::transaction && e.settings().once_prefix != features::usual_once_prefix &&
         features::asks_for_outcome(r.bytes()))
         return e.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");

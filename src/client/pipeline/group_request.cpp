@@ -135,7 +135,7 @@ void batch::group_request::start_after(const clients::once_call& refused, const 
         for (const auto index : group_.commands) restore(index).join(group_);
         made = substitute();
         if (made == nullptr) return;
-        e.count_commands(1 - made->size());
+        made->take_uncounted();  // They have their numbers.
     }
     e.proceed(sent, [&] {
         if (!e.preparer().prepare(sent)) return;

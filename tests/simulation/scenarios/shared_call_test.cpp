@@ -105,6 +105,7 @@ SCENARIO_FOR(shared_call, pipeline_for_several_slots_keeps_its_order_with_later_
     all.add(set("a", "1"));
     all.add(set("b", "1"));
     all.add(get("b"));
+    for (int i = 0; i < 10; ++i) all.add(set("other" + std::to_string(i), "1"));  // more than there are later calls
     all.add(set("c", "1"));
     const auto replies = start(c, all);
     const auto read = start(c, get("c"));
