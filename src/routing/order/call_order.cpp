@@ -27,6 +27,10 @@ void call_order::enrol(call& c, std::uint64_t number, std::span<const claim> cla
     wake_followers(c);
     sequences_.leave(c);
     standing next = c.now();
+    // These say what has happened to the call, which stays true in other sequences.
+    for (const auto kept : {call_trait::strict, call_trait::has_not_run, call_trait::behind_write}) {
+        if (next.traits.has(kept)) traits.add(kept);
+    }
     next.traits = traits;
     sequences::set_standing(c, next);
     sequences_.join(c, number, claims);
