@@ -302,7 +302,7 @@ bool run_backlog(const options& o) {
     const auto count = [&](const backlog::outcome& r) {
         ++runs;
         violated += r.violation ? 1 : 0;
-        compared += r.growth != 0 ? 1 : 0;
+        compared += r.was_compared ? 1 : 0;
         commands += r.commands;
         failed += r.failed;
         most_growth = std::max(most_growth, r.growth);

@@ -34,6 +34,7 @@ constexpr std::uint64_t unit = 1;
 constexpr std::uint64_t unit = 20;
 #endif
 constexpr std::uint64_t work_without_calls = 5'000'000 * unit;
+constexpr std::uint64_t work_of_rare_event = 1'000'000 * unit;  // that only the large size may meet
 constexpr std::uint64_t work_for_command_and_fault = 30'000 * unit;
 constexpr std::uint64_t work_to_close = 100'000 * unit;
 constexpr std::uint64_t work_to_close_command = 2'000 * unit;
@@ -172,8 +173,10 @@ double share_failed(const outcome& o) {
 
 void compare(const outcome& small, outcome& large) {
     if (!large.violation && std::abs(share_failed(small) - share_failed(large)) > most_difference) return;
-    const double growth = static_cast<double>(large.work) / static_cast<double>(small.work);
-    if (!large.violation) large.growth = growth;
+    const std::uint64_t for_calls = large.work - std::min(large.work, work_of_rare_event);
+    const double growth = static_cast<double>(for_calls) / static_cast<double>(small.work);
+    large.was_compared = !large.violation;
+    if (large.was_compared) large.growth = growth;
     if (growth <= most_growth) return;
     large.has_grown_too_much = true;
     const std::string text =

@@ -18,7 +18,8 @@ struct outcome {
     std::size_t commands = 0;       ///< of the last size that has run, as are the next two
     std::size_t failed = 0;
     std::uint64_t work = 0;  ///< in basic blocks
-    double growth = 0;       ///< of the work, from the small size to the large; 0: they were not compared
+    double growth = 0;       ///< of the work, from the small size to the large
+    bool was_compared = false;
     bool has_grown_too_much = false;
     std::uint64_t fingerprint = 0;
 };

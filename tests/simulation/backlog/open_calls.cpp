@@ -88,7 +88,7 @@ void open_calls::start_batch(laws::tested_client& client, kind what) {
         batch.add(next_command(plan_.batch[i], what, key));
         slots.insert(key_slot(keys_[key]));
     }
-    script_calls_ += plan_.servers.single ? 1 : slots.size();
+    script_calls_ += plan_.servers.single && plan_.writes == writes_are::stored ? 1 : slots.size();
     client.start(batch, [this, first, size, started = scheduler::now()](const result<pipeline_result>& replies) {
         for (std::size_t i = 0; i < size; ++i) {
             std::optional<error> failure;
