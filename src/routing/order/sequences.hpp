@@ -127,7 +127,7 @@ class sequences {
             const auto end = in.rbegin()->key.first == code ? in.end() : in.upper_bound({code, highest});
             const bool has_any =
                 which == nearest::before ? first->key.second < number : std::prev(end)->key.second > number;
-            if (has_any && test(first->owner->now_)) {
+            if (has_any && test(standing::of(code))) {
                 const auto found = which == nearest::before  ? std::prev(in.lower_bound({code, number}))
                                    : which == nearest::after ? in.upper_bound({code, number})
                                                              : std::prev(end);

@@ -60,6 +60,7 @@ struct standing {
     [[nodiscard]] bool is(call_trait t) const noexcept { return traits.has(t); }
     /// Equal only for equal standings.
     [[nodiscard]] std::uint64_t code() const noexcept { return std::bit_cast<std::uint64_t>(*this); }
+    [[nodiscard]] static standing of(std::uint64_t code) noexcept { return std::bit_cast<standing>(code); }
 };
 
 }  // namespace valkeyxx::routing

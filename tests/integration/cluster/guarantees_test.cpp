@@ -236,6 +236,19 @@ TEST_F(silent_connection, write_that_arrives_late_does_not_undo_a_later_one) {
     EXPECT_EQ(client.execute(get("{t}k")), "2");
 }
 
+TEST_F(silent_connection, write_that_has_timed_out_does_not_undo_a_later_one) {
+    cluster client{settings};
+    client.execute(set("{t}k", "0"));
+    const auto id = id_of(client);
+    proxy().forget_open(true, true);
+    EXPECT_FALSE(client.try_execute(set("{t}k", "old").within(50ms)).has_value());
+    client.disconnect();
+    client.execute(set("{t}k", "new"));
+    EXPECT_FALSE(is_connected(id)) << "its SET could still take effect";
+    proxy().clear();
+    EXPECT_EQ(client.execute(get("{t}k")), "new");
+}
+
 // The client reads the age of the lost connection so late that a connection of that age would be a newer one.
 TEST_F(silent_connection, is_closed_by_the_server_although_its_answer_about_it_is_late) {
     cluster client{settings};

@@ -67,6 +67,17 @@ SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) 
     EXPECT_EQ(value_after_arrival(), "new");
 }
 
+SCENARIO(a_late_write, is_stopped_at_a_server_that_takes_no_further_connection) {
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    const auto read = start(c, get("k"));
+    pass_until("the next connection", [this] { return node.count_of("HELLO") == 2; });
+    node.node().trouble[static_cast<std::size_t>(simulation::fault::crowded)] = 100;
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
 SCENARIO(a_late_write, delays_neither_reads_nor_other_slots) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));

@@ -151,6 +151,10 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
         if (r.order.entry != nullptr) ended(r);
         return true;
     }
+    if (order_entry* const e = r.order.entry; e != nullptr && std::exchange(e->has_just_passed, false)) {
+        if (from == origin::routed && e->now().node == next.node && e->enrolled == order_key_of(engine_, r))
+            return true;
+    }
     const bool has_node = from >= origin::routed;
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
     const routing::intent wish = intent_of(engine_, r, way_of(r, node, next.asking));
@@ -161,7 +165,10 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
     order_entry& e = entry_of(r);
     if (!is_usual) note_trouble(e);
     if (e.awaits_verdict() && !survives_verdict(e)) return false;
-    if (!e.awaits_verdict() && calls_.may_send(e, wish)) return true;
+    if (!e.awaits_verdict() && calls_.may_send(e, wish)) {
+        e.has_just_passed = from == origin::resumed;
+        return true;
+    }
     if (has_node) r.route.attempt.not_sent();
     e.asked = next.asking ? node : no_node;
     retries_.add(e, primary_for(engine_, r));

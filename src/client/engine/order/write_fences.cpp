@@ -47,8 +47,6 @@ auto write_fences::fence_of(connection& on) -> fence& {
         if (known->is_answered()) known->writes = {};
         return *known;
     }
-    const auto old = io::clock::now() - longest_fence;
-    all_.remove_if([old](const fence& f) { return f.now == state::closed && f.close_at < old; });
     nodes_.try_emplace(on.node());
     all_.push_back({.on = connection_mark{on},
                     .node = on.node(),
@@ -66,6 +64,14 @@ void write_fences::lift(position f) noexcept {
     if (!has_held || engine_.closed()) return;
     engine_.health().review(node);
     engine_.order().wake_line(retry_queue::fence);
+}
+
+void write_fences::lift_outdated() noexcept {
+    const auto old = engine_.called_at() - longest_fence;
+    for (auto next = all_.begin(); next != all_.end();) {
+        const auto f = next++;
+        if (f->now == state::shared ? f->is_answered() : f->now == state::closed && f->close_at < old) lift(f);
+    }
 }
 
 // --- connections that are open ---
@@ -191,7 +197,7 @@ bool write_fences::holds(const fence& f, const request& r) noexcept {
 
 bool write_fences::looks_at(request& r, routing::node_id node) {
     if (!r.is_from_user()) return false;
-    all_.remove_if([](const fence& f) { return f.now == state::shared && f.is_answered(); });
+    lift_outdated();
     if (holds(r, node)) {
         r.route.attempt.not_sent();
         engine_.order().wait_in(retry_queue::fence, r, node);
@@ -209,6 +215,8 @@ void write_fences::ask_next(routing::node_id node) {
     at_node& at = nodes_.find(node)->second;
     if (at.query && at.query->under_way()) return;
     routing::query list = routing::about_connections(command_id::client_list, {&f->client_id, 1});
+    // The shared connection may be slow, but a server at its limit of clients takes no other.
+    list.has_own_connection = !at.has_failed || !engine_.nodes().answers(node);
     if (!at.query)
         at.query.emplace(engine_, node, routing::query{}, [this, node](const auto& answer) { told(node, answer); });
     at.asked = command_id::client_list;
@@ -230,7 +238,9 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
     if (engine_.closed()) return;
     const auto f = std::ranges::find_if(all_, [=](const fence& x) { return x.node == node && x.now == state::asking; });
     const routing::query_outcome outcome = routing::outcome_of(answer);
-    if (outcome == routing::query_outcome::unreachable || outcome == routing::query_outcome::busy) {
+    at_node& at = nodes_.find(node)->second;
+    at.has_failed = outcome == routing::query_outcome::unreachable;
+    if (at.has_failed || outcome == routing::query_outcome::busy) {
         // The requests are retried as if they had not reached the node themselves, and the next attempt asks again.
         f->now = state::closed;
         engine_.order().take_waiting_for(
@@ -238,7 +248,6 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
             [&](request& r) { engine_.recovery().unsent(r, answer.error()); });
         return engine_.order().wake_line(retry_queue::fence);
     }
-    at_node& at = nodes_.find(node)->second;
     const bool is_list = at.asked == command_id::client_list;
     const auto is_expected = [is_list](value_kind kind) {
         return is_list ? kind == value_kind::bulk_string || kind == value_kind::verbatim_string

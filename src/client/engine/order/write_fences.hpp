@@ -84,6 +84,7 @@ class write_fences final : private timed {
         std::optional<internal_query> query;
         command_id asked = command_id::client_list;
         io::time_point asked_at{};
+        bool has_failed = false;  // the last query
         // The number of the last call that had started when one of its connections could not be closed.
         std::uint64_t unclosed = 0;
     };
@@ -98,6 +99,7 @@ class write_fences final : private timed {
     [[nodiscard]] static bool is_listed(const fence& f, const at_node& at, reply_view list);
     void cannot_close(routing::node_id node, const error& why) noexcept;
     void lift(position f) noexcept;
+    void lift_outdated() noexcept;
     void on_due(io::time_point now) override;
 
     engine& engine_;

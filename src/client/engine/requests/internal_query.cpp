@@ -66,11 +66,17 @@ void internal_query::ask(io::time_point deadline) noexcept {
 void internal_query::ask_same_server(routing::query what, io::time_point deadline) noexcept {
     connection& on = *wire.on;
     what_ = std::move(what);
+    what_.has_own_connection = on.exclusive();
     begin(deadline);
     route.attempt.reset({.pinned = node_});
     route.attempt.was_sent_to(node_);
     owner().timers().add(*this, deadline);
-    owner().proceed(*this, [&] { on.submit(*this, false); });
+    owner().proceed(*this, [&] {
+        if (on.withholds(what_.info->id)) return owner().fail(*this, routing::not_asked(), executed::no);
+        if (on.awaits_renewal())
+            return owner().fail(*this, error{errc::connection_lost, "the client leaves this server"}, executed::no);
+        on.submit_question(*this, false);
+    });
 }
 
 }  // namespace valkeyxx::clients
