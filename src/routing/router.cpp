@@ -159,7 +159,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     }
     departures_ = departures;  // without those that were added while the topology was built
     for (std::size_t i = 0; i < departures_.size(); ++i) {
-        nodes_[departures_[i].from].departure = static_cast<std::uint32_t>(i);
+        nodes_[departures_[i]].departure = static_cast<std::uint32_t>(i);
     }
     std::vector<node_id> successors(before.size(), no_node);  // the replica or new node that has taken over its slots
     std::vector<bool> has_merged(before.size(), true);
@@ -169,7 +169,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (shard != no_shard && head == heads_before[shard]) continue;
         if (head != no_node) begin_term(head);
         if (shard == no_shard) continue;
-        note_departure(slot, heads_before[shard]);
+        note_departure(heads_before[shard]);
         if (head < followed.size() && followed[head] == shard) successors[shard] = head;
         if (head < has_led.size() && has_led[head]) continue;
         has_merged[shard] = false;
@@ -201,13 +201,12 @@ void router::note_successor(node_id old_head, const group& old, node_id successo
     std::for_each(old.replicas.begin(), old.replicas.end(), note);
 }
 
-void router::note_departure(std::uint16_t slot, node_id from) {
+void router::note_departure(node_id from) {
     auto& place = nodes_[from].departure;
-    if (place >= departures_.size() || departures_[place].from != from) {
+    if (place >= departures_.size() || departures_[place] != from) {
         place = static_cast<std::uint32_t>(departures_.size());
-        departures_.push_back({.from = from, .slots = {}});
+        departures_.push_back(from);
     }
-    departures_[place].slots.insert(slot);
 }
 
 void router::give(std::uint16_t slot, node_id to) {
@@ -218,7 +217,7 @@ void router::give(std::uint16_t slot, node_id to) {
             promote(shard, to);
             return;
         }
-        note_departure(slot, heads_[shard]);
+        note_departure(heads_[shard]);
     }
     shard_of_[slot] = shard_with_primary(to);
     begin_term(to);
@@ -237,7 +236,7 @@ void router::promote(std::uint16_t shard, node_id replica) {
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         if (shard_of_[slot] != shard) continue;
         moved_at_[slot] = tick_;
-        note_departure(slot, old_head);
+        note_departure(old_head);
     }
 }
 

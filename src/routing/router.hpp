@@ -97,13 +97,8 @@ class router {
     /// replica.
     bool promoted(node_id replica);
 
-    /// Slots that a primary no longer serves.
-    struct departure {
-        node_id from;
-        slot_set slots;
-    };
-    /// Returns the departures since the last call.
-    [[nodiscard]] std::vector<departure> take_departures() noexcept { return std::exchange(departures_, {}); }
+    /// The primaries that have lost slots since the last call, each once.
+    [[nodiscard]] std::vector<node_id> take_departures() noexcept { return std::exchange(departures_, {}); }
 
     /// The primary that serves the slot; `no_node` if none is known. Requires slot < slot_count.
     [[nodiscard]] node_id primary(std::uint16_t slot) const noexcept {
@@ -240,7 +235,7 @@ class router {
     bool take_over(const shard_map& map, std::uint32_t asked, node_id by);
     void describe(node_id node, const node_info& info);
     void give(std::uint16_t slot, node_id to);
-    void note_departure(std::uint16_t slot, node_id from);
+    void note_departure(node_id from);
     std::uint16_t shard_with_primary(node_id node);
     std::uint16_t add_shard(node_id primary);
     void enlist(std::uint16_t shard);
@@ -258,7 +253,7 @@ class router {
     std::array<std::uint16_t, slot_count> shard_of_{};
     std::array<std::uint32_t, slot_count> moved_at_{};  // tick of the last MOVED of each slot
     std::vector<node_id> without_slots_;
-    std::vector<departure> departures_;
+    std::vector<node_id> departures_;
     std::vector<node_id> reassigned_;
     topology::cluster_identity identity_;
     topology::id_expiry id_expiry_;

@@ -151,13 +151,14 @@ void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
     if (exclusive_) history_.before(r);
     const bool is_alone = goes_alone(r);
+    const std::size_t size = r.wire_size();  // A request that is held back may end.
     if (is_alone && !mux_.empty()) queue_.park(parked_by::lone_question);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
     } else if (r.is_from_user() && !r.route.asking &&
                (is_common() || is_in_side_channel() || context_.router().status(node()).is_leaving()) &&
                context_.request_listener().held_back(r)) {
-        limit_.leave(r.wire_size());
+        limit_.leave(size);
     } else {
         write(r, r.route.asking);
         if (is_alone) queue_.park(parked_by::lone_question);

@@ -106,7 +106,11 @@ void engine::fail(request& r, const error& why, executed ran) noexcept {
 }
 
 void engine::no_memory(request& r, executed ran) noexcept {
-    if (detach(r)) ran = executed::unknown;
+    if (detach(r)) {
+        ran = executed::unknown;
+        order_.given_up(r);
+        if (!r.wire.on->has_one_user()) static_cast<void>(fences_.given_up(r, giving_up::cancelled));
+    }
     fail(r, base::no_memory(ran), ran);
 }
 

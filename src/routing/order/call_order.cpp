@@ -8,7 +8,7 @@ namespace {
 
 using nearest = sequences::nearest;
 
-// Calls that wait differ in no way, so that a sequence has few standings.
+// A call that waits has no node and no way, so that a sequence has few standings.
 standing in_client(standing s, call_stage stage) noexcept {
     s.stage = stage;
     s.node = no_node;
@@ -93,8 +93,8 @@ void call_order::is_at(call& c, call_stage stage, way_to_node way) noexcept {
     next.way = way.kind;
     for (const auto over : {call_trait::strict, call_trait::has_not_run, call_trait::behind_write})
         next.traits.remove(over);
-    if (c.now().stage != call_stage::sent ||
-        c.now().node != way.node) {  // They were on the connection of its last attempt.
+    // Writes of other callers have overtaken only its last attempt.
+    if (c.now().stage != call_stage::sent || c.now().node != way.node) {
         next.overtakers.remove(overtaker::call);
         next.overtakers.remove(overtaker::call_with_record);
     }

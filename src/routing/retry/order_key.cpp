@@ -61,15 +61,4 @@ std::vector<key_id> likely_keys_of(const command_facts& command, std::string_vie
     return keys;
 }
 
-std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request) {
-    if (keys == no_slot) return {};
-    if (keys != every_slot || command.info->has(command_flags::module)) return {keys};
-    std::vector<order_key> slots;
-    for (const key_id key : keys_named_by(command, request)) slots.push_back(slot_of(key));
-    if (slots.empty()) return {every_slot};
-    std::ranges::sort(slots);
-    slots.erase(std::unique(slots.begin(), slots.end()), slots.end());
-    return slots;
-}
-
 }  // namespace valkeyxx::routing

@@ -49,8 +49,4 @@ using key_id = std::uint64_t;
 /// The same, but the first argument of a command that is not known counts as its key.
 [[nodiscard]] std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request);
 
-/// The same as order_key_of(), in detail: for `every_slot`, the slots of the keys that the request names. It stays
-/// `every_slot` if one of its commands names none, or is not known. Empty for `no_slot`.
-[[nodiscard]] std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request);
-
 }  // namespace valkeyxx::routing

@@ -78,6 +78,25 @@ SCENARIO(a_late_write, is_stopped_at_a_server_that_takes_no_further_connection) 
     EXPECT_EQ(value_after_arrival(), "new");
 }
 
+// After two closed connections, the write is repeated on one of its own. The next one waits behind it.
+SCENARIO(a_late_write, of_a_suspect_is_not_passed_by_a_call_that_was_open_already) {
+    either_client c{asynchronous, settings()};
+    call(c, set("k", "start")).value();
+    node.pause_writes(1s);
+    const auto suspect = start(c, set("k", "old").within(700ms));
+    for (int i = 0; i < 2; ++i) {
+        pass(200ms);
+        node.connections.close();
+    }
+    pass_until("the third attempt", [this] { return node.connections.blocked() == 1; });
+    const auto later = start(c, set("k", "new"));
+    EXPECT_EQ(ending_of(suspect.get()), "timed_out, may have run");
+    pass(200ms);
+    EXPECT_EQ(node.connections.blocked(), 1) << "both writes are at the server, on different connections";
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(node.value_of("k"), "new");
+}
+
 SCENARIO(a_late_write, delays_neither_reads_nor_other_slots) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));

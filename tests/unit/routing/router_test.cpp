@@ -262,27 +262,24 @@ TEST_F(router_test, later_moved_outlives_an_earlier_promotion_in_an_older_topolo
     for (const auto slot : slots_of_first) EXPECT_EQ(serving(slot), 13) << slot;
 }
 
-TEST_F(router_test, tells_once_which_slots_have_left_a_primary) {
+TEST_F(router_test, tells_once_which_primaries_have_lost_slots) {
     const auto left = [this] {
         std::string text;
-        for (const auto& d : r.take_departures()) {
-            text += std::to_string(r.at(d.from).port) + ": " + std::to_string(d.slots.size()) + " from " +
-                    std::to_string(d.slots.next(0)) + "; ";
-        }
+        for (const node_id from : r.take_departures()) text += std::to_string(r.at(from).port) + "; ";
         return text;
     };
     EXPECT_EQ(left(), "");  // nobody has lost anything by the first topology
     moved(7, 2);
     moved(8, 1);
-    EXPECT_EQ(left(), "1: 1 from 7; ");
+    EXPECT_EQ(left(), "1; ");
     EXPECT_EQ(left(), "");
     moved(100, 21);  // a promotion
-    EXPECT_EQ(left(), "2: 101 from 7; ");
+    EXPECT_EQ(left(), "2; ");
     const auto asked = r.tick();
     r.adopt(two_shards(), asked);
-    EXPECT_EQ(left(), "21: 101 from 7; ");
+    EXPECT_EQ(left(), "21; ");
     r.adopt(shard_map{{{.primary = node(1), .replicas = {}, .slots = {{0, 49}}}}}, asked);
-    EXPECT_EQ(left(), "1: 50 from 50; 2: 100 from 100; ");
+    EXPECT_EQ(left(), "1; 2; ");
 }
 
 TEST_F(router_test, snapshot_leaves_out_shards_without_slots_and_joins_neighbours) {

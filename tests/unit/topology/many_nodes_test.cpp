@@ -91,7 +91,6 @@ TEST(many_nodes, that_all_lose_their_slots_are_each_told_of_once) {
     r.adopt(of_lone_slots(slot_count), r.tick());
     const auto departures = r.take_departures();
     ASSERT_EQ(departures.size(), std::size_t{slot_count});
-    EXPECT_TRUE(std::all_of(departures.begin(), departures.end(), [](const auto& d) { return d.slots.size() == 1; }));
 }
 
 TEST(many_nodes, of_cluster_shards_are_read) {

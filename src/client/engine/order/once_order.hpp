@@ -41,7 +41,7 @@ class once_order {
     /// the like, which must not fail because a later write has overtaken it while its record was refused.
     [[nodiscard]] bool holds_writes() const noexcept { return holding_ != 0; }
 
-    // These are true if routing::must_wait() may be.
+    // False: a request need not wait for the reply to one of these calls. routing::must_wait() is exact.
     [[nodiscard]] bool has(routing::key_id key, routing::behind_records which) const noexcept {
         return (which == routing::behind_records::awaits_all || confirmed_ != 0) && sequences_.has({.of = key});
     }

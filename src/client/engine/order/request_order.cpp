@@ -140,8 +140,8 @@ bool request_order::passes(request& r, origin from, const routing::step& next) {
             return false;
         }
     }
-    // The retry queue must not grow beyond the limits of a shard.
-    if (from == origin::submitted && engine_.limits().is_kept_by_retries(r)) return false;
+    // The retry queue must not grow beyond the limits of a shard. A request with an entry has its place already.
+    if (from == origin::submitted && r.order.entry == nullptr && engine_.limits().is_kept_by_retries(r)) return false;
     if (!keeps_order(r, from, next)) return false;
     return from != origin::resumed || !engine_.limits().waits_behind_others(r);
 }

@@ -77,7 +77,7 @@ class request_order {
     void release_all_for(routing::node_id node) noexcept;
     /// Those whose slots have another primary now.
     void release_moved() noexcept;
-    /// The same, and those that wait for a time or have no slot.
+    /// The same, and those that wait for a time or have a choice of nodes.
     void release_all() noexcept;
 
     /// A probe has failed. This counts as a retry for the requests that wait for its node.

@@ -15,7 +15,7 @@
 namespace valkeyxx::clients {
 namespace {
 
-// How often the exclusive connections with writes that were given up are looked at.
+// How often an exclusive connection with writes that were given up is looked at, and a busy server is asked again.
 constexpr std::chrono::milliseconds between_fence_checks{100};
 // TCP has given up a closed connection long before.
 constexpr std::chrono::minutes longest_fence{30};
@@ -83,7 +83,8 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     f.writes.add(routing::keys_reached_by(r.facts()), r.position);
     if (!on.has_one_user() || !r.terms().like_shared) return false;  // a session's connection is closed next
     const auto now = io::clock::now();
-    if (std::exchange(f.now, state::exclusive) != state::exclusive) f.last_started = engine_.counters().commands;
+    if (std::exchange(f.now, state::exclusive) != state::exclusive)
+        f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
     f.holds_reads = true;
     f.close_at = now + engine_.settings().connect_timeout;
     if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
@@ -92,6 +93,7 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     return true;
 } catch (const std::bad_alloc&) {
     has_gap_ = true;
+    warn(r.wire.on->node(), base::no_memory(executed::no));
     return false;
 }
 
@@ -128,6 +130,9 @@ void write_fences::on_due(io::time_point now) {
     }
     if (std::ranges::any_of(all_, [](const fence& f) { return f.now == state::exclusive; }))
         engine_.timers().add(*this, now + between_fence_checks);
+    for (auto& [node, at] : nodes_) {
+        if (at.is_busy && engine_.order().retries().holds_for(retry_queue::fence)) ask_next(node);
+    }
     engine_.order().resume();
 }
 
@@ -151,10 +156,15 @@ void write_fences::closing(connection& c, const connection_end& how) noexcept tr
     lift(f);
 } catch (const std::bad_alloc&) {
     unclosed_anywhere_ = engine_.counters().commands;
+    warn(c.node(), base::no_memory(executed::no));
 }
 
 void write_fences::cannot_close(routing::node_id node, const error& why) noexcept {
     nodes_.find(node)->second.unclosed = engine_.counters().commands;
+    warn(node, why);
+}
+
+void write_fences::warn(routing::node_id node, const error& why) noexcept {
     if (!engine_.report().active() || std::exchange(has_warned_, true)) return;
     engine_.report().tell(
         &observer::happened,
@@ -188,7 +198,7 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
 }
 
 bool write_fences::holds(const fence& f, const request& r) noexcept {
-    if (f.now == state::shared || (f.now == state::exclusive && r.number() <= f.last_started)) return false;
+    if (f.now == state::shared || (f.now == state::exclusive && r.number() <= f.last_passing)) return false;
     if (f.now != state::exclusive && r.order.may_arrive) return true;
     const bool is_concerned =
         f.holds_reads ? routing::is_same_on_any_connection(r.facts()) : routing::may_have_effect(r.facts());
@@ -219,6 +229,7 @@ void write_fences::ask_next(routing::node_id node) {
     list.has_own_connection = !at.has_failed || !engine_.nodes().answers(node);
     if (!at.query)
         at.query.emplace(engine_, node, routing::query{}, [this, node](const auto& answer) { told(node, answer); });
+    at.is_busy = false;
     at.asked = command_id::client_list;
     at.asked_at = io::clock::now();
     f->now = state::asking;
@@ -240,7 +251,12 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
     const routing::query_outcome outcome = routing::outcome_of(answer);
     at_node& at = nodes_.find(node)->second;
     at.has_failed = outcome == routing::query_outcome::unreachable;
-    if (at.has_failed || outcome == routing::query_outcome::busy) {
+    if (outcome == routing::query_outcome::busy) {
+        f->now = state::closed;
+        at.is_busy = true;
+        return engine_.timers().add(*this, io::clock::now() + between_fence_checks);
+    }
+    if (at.has_failed) {
         // The requests are retried as if they had not reached the node themselves, and the next attempt asks again.
         f->now = state::closed;
         engine_.order().take_waiting_for(

@@ -69,7 +69,8 @@ class write_fences final : private timed {
         state now = state::shared;
         bool holds_reads = false;
         routing::given_up_writes writes{};
-        std::uint64_t last_started = 0;  // the number of the last call that had started before it was `exclusive`
+        // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
+        std::uint64_t last_passing = 0;
         io::time_point close_at{};
         // These identify the connection at the server.
         std::int64_t client_id = 0;
@@ -84,7 +85,8 @@ class write_fences final : private timed {
         std::optional<internal_query> query;
         command_id asked = command_id::client_list;
         io::time_point asked_at{};
-        bool has_failed = false;  // the last query
+        bool has_failed = false;  // the last query has not reached the server
+        bool is_busy = false;     // the server has put it off
         // The number of the last call that had started when one of its connections could not be closed.
         std::uint64_t unclosed = 0;
     };
@@ -98,6 +100,7 @@ class write_fences final : private timed {
     void told(routing::node_id node, const result<reply_view>& answer);
     [[nodiscard]] static bool is_listed(const fence& f, const at_node& at, reply_view list);
     void cannot_close(routing::node_id node, const error& why) noexcept;
+    void warn(routing::node_id node, const error& why) noexcept;
     void lift(position f) noexcept;
     void lift_outdated() noexcept;
     void on_due(io::time_point now) override;

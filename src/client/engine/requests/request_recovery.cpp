@@ -123,6 +123,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
     go_on_after(r, said, from, s);
 } catch (const std::bad_alloc&) {
+    engine_.order().may_have_run(r);
     engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
 }
 
@@ -302,7 +303,10 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
         engine_.order().lost(all);
         sent = which_may_repeat(all);
     } catch (const std::bad_alloc&) {
-        for (const casualty& c : all) engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
+        for (const casualty& c : all) {
+            if (c.sent) engine_.order().may_have_run(*c.who);
+            engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
+        }
         return;
     }
     auto decided = sent.begin();

@@ -121,9 +121,9 @@ void known_topology::edited(bool is_new) {
 }
 
 void known_topology::note_departures() {
-    for (const auto& d : engine_.router().take_departures()) {
-        hooks::slots_left(engine_, d.from, engine_.nodes().shared_connection(d.from));
-        engine_.order().slots_left(d.from);
+    for (const routing::node_id from : engine_.router().take_departures()) {
+        hooks::slots_left(engine_, from, engine_.nodes().shared_connection(from));
+        engine_.order().slots_left(from);
     }
 }
 
