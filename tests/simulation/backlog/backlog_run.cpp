@@ -36,8 +36,10 @@ constexpr std::uint64_t unit = 20;
 constexpr std::uint64_t work_without_calls = 5'000'000 * unit;
 constexpr std::uint64_t work_of_rare_event = 1'000'000 * unit;  // that only the large size may meet
 constexpr std::uint64_t work_for_command_and_fault = 30'000 * unit;
+constexpr std::uint64_t work_for_tryagain = 3'000 * unit;
 constexpr std::uint64_t work_to_close = 100'000 * unit;
 constexpr std::uint64_t work_to_close_command = 2'000 * unit;
+constexpr std::uint64_t work_to_drop_reply = 50 * unit;  // of a command that has timed out
 
 constexpr duration time_for_other_key = 1s;
 constexpr std::size_t other_keys = 2;
@@ -74,6 +76,7 @@ class sized_run {
                 .trace = world_.log.lines(),
                 .commands = calls_.commands(),
                 .failed = calls_.failed_commands(),
+                .told_to_try_again = watcher_->told_to_try_again,
                 .work = client_work.blocks,
                 .fingerprint = world_.net.observed().value()};
     }
@@ -82,7 +85,7 @@ class sized_run {
     // Half of the calls start at first, and the others after each fault, since it may end those that were open.
     void main_thread(std::uint64_t budget) {
         config settings = plan_.servers.client;
-        settings.watcher = std::make_shared<watcher>(world_.log);  // also without a trace, for the same work
+        settings.watcher = watcher_;  // also without a trace, for the same work
         client_ = laws::make_asynchronous_client(std::move(settings));
         use_other_key(raw("GET", calls_.spare_key()));
         if (plan_.warms_up) calls_.start(*client_, plan_.pattern.size());
@@ -128,7 +131,7 @@ class sized_run {
         const std::uint64_t work = client_work.blocks - before;
         if (calls_.open_commands() != 0) world_.judgement.fail("close() has left commands open");
         if (scheduler::now() > begin + 10ms) world_.judgement.fail("close() has waited");
-        if (work > work_to_close + open * work_to_close_command) {
+        if (work > work_to_close + (open * work_to_close_command) + (calls_.commands() * work_to_drop_reply)) {
             world_.judgement.fail("close() has taken " + std::to_string(work) + " blocks for " + std::to_string(open) +
                                   " commands");
         }
@@ -138,6 +141,7 @@ class sized_run {
     const backlog_plan plan_;
     std::size_t size_;
     world world_;
+    std::shared_ptr<watcher> watcher_ = std::make_shared<watcher>(world_.log);
     open_calls calls_{world_, plan_, size_ + plan_.pattern.size()};
     backlog_faults faults_{world_, plan_, calls_.spare_key(),
                            [this] { use_other_key(raw("GET", calls_.spare_key())); }};
@@ -196,6 +200,12 @@ outcome run_large(const backlog_plan& p, const outcome& small, trace::mode m) {
     return large;
 }
 
+// A call gets TRYAGAIN, and is retried until its slot has moved, only if some of its keys or records do not exist yet.
+// If that is so for a greater share of the large size, the sizes have met different faults.
+bool has_met_more_tryagain(const outcome& small, const outcome& large) {
+    return 2 * large.told_to_try_again * small.commands > 3 * small.told_to_try_again * large.commands;
+}
+
 // The client's pauses are random, so one size may need an attempt more than the other. And a run may be the first
 // to need a table that the process computes once. So a seed whose work has grown too much runs again, and is compared
 // with the most costly of several small runs.
@@ -210,7 +220,9 @@ outcome run_both_sizes(const backlog_plan& p, trace::mode m) {
         outcome again = run_small(other, trace::mode::off);
         if (!again.violation && again.work > small.work) small = std::move(again);
     }
-    return run_large(p, small, m);
+    large = run_large(p, small, m);
+    if (!large.has_grown_too_much || !has_met_more_tryagain(small, large)) return large;
+    return run_size(p, p.calls, budget_for(p, p.calls) + (large.told_to_try_again * work_for_tryagain), m);
 }
 
 }  // namespace
