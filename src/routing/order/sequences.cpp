@@ -17,7 +17,12 @@ void sequences::join(member& m, std::uint64_t number, std::span<const claim> cla
         added.owner = &m;
         added.in = &in;
         added.is_full = each.is_full;
-        line_of(added).insert(line_of(added).end(), added);
+        line& to = line_of(added);
+        if (to.empty()) {
+            to.push_back(added);
+        } else {
+            to.insert(to.end(), added);
+        }
     }
 } catch (const std::bad_alloc&) {
     leave(m);
@@ -26,8 +31,13 @@ void sequences::join(member& m, std::uint64_t number, std::span<const claim> cla
 
 void sequences::leave(member& m) noexcept {
     for (link& each : m.links_) {
-        line_of(each).erase(line::s_iterator_to(each));
-        if (each.in->full.empty() && each.in->partial.empty()) all_.erase(sequence_name{each.in->name});
+        line& from = line_of(each);
+        const bool is_only_one = &*from.begin() == &*from.rbegin();
+        if (is_only_one && (each.is_full ? each.in->partial : each.in->full).empty()) {
+            all_.erase(sequence_name{each.in->name});
+        } else {
+            from.erase(line::s_iterator_to(each));
+        }
     }
     m.links_.clear();
 }

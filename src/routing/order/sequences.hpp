@@ -85,25 +85,30 @@ class sequences {
     void leave(member& m) noexcept;
     static void set_standing(member& m, const standing& next) noexcept;
 
+    /// Calls `use` with the member directly before `m` in each of its sequences. Requires that all have one standing,
+    /// and full claims.
+    template <class Use>
+    static void for_each_previous(const member& m, Use use) {
+        for (const link& own : m.links_) {
+            if (const auto at = line::s_iterator_to(own); at != own.in->full.begin()) use(*std::prev(at)->owner);
+        }
+    }
+
     enum class nearest : std::uint8_t { before, after, last_after };
 
-    /// Calls `use` with one member for each sequence of `m` and each standing for which `test(standing, name)` holds.
-    template <class Test, class Use>
-    static void for_each(const member& m, nearest which, Test test, Use use) {
+    /// Among the members of the sequences of `m` for which `test(standing, name)` holds, the one that `which` names;
+    /// nullptr: there is none.
+    template <class Test>
+    [[nodiscard]] static member* find(const member& m, nearest which, Test test) noexcept {
+        member* best = nullptr;
+        const auto use = [&](member& other) {
+            if (best == nullptr || (which == nearest::after) == (other.number_ < best->number_)) best = &other;
+        };
         for (const link& own : m.links_) {
             const auto in_line = [&](const standing& s) { return test(s, own.in->name); };
             search(own.in->full, m.number_, which, in_line, use);
             if (own.is_full) search(own.in->partial, m.number_, which, in_line, use);
         }
-    }
-
-    /// The same for the one among them that `which` names; nullptr: there is none.
-    template <class Test>
-    [[nodiscard]] static member* find(const member& m, nearest which, Test test) noexcept {
-        member* best = nullptr;
-        for_each(m, which, test, [&](member& other) {
-            if (best == nullptr || (which == nearest::after) == (other.number_ < best->number_)) best = &other;
-        });
         return best;
     }
 

@@ -9,9 +9,8 @@ namespace valkeyxx::clients {
 
 void once_order::place::find_earlier(std::vector<const request*>& calls) const {
     calls.clear();
-    routing::sequences::for_each(
-        *this, routing::sequences::nearest::before, [](const auto& /*standing*/, const auto& /*in*/) { return true; },
-        [&calls](const member& other) { calls.push_back(static_cast<const place&>(other).call); });
+    routing::sequences::for_each_previous(
+        *this, [&calls](const member& other) { calls.push_back(static_cast<const place&>(other).call); });
     if (calls.size() < 2) return;
     std::ranges::sort(calls, {}, [](const request* r) { return std::pair{r->number(), r->facts().slot}; });
     calls.erase(std::unique(calls.begin(), calls.end()), calls.end());

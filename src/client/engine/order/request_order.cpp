@@ -95,6 +95,7 @@ void request_order::ended(request& r) noexcept {
     if (e->calm_since == changes_ || --troubled_ != 0) return;
     watched_.clear();
     slots_.clear();
+    next_try_.clear();
 }
 
 void request_order::note_trouble(order_entry& e) noexcept {
@@ -214,6 +215,11 @@ bool request_order::survives_verdict(order_entry& e) noexcept {
 
 void request_order::wait_until(request& r, io::time_point until, bool own_reason) {
     order_entry& e = entry_of(r);
+    if (r.route.attempt.was_split()) {  // Sent together, the requests share a write, a script's text and a WAIT.
+        io::time_point& common = next_try_[r.route.attempt.slot()];
+        if (common <= io::clock::now()) common = until;
+        until = common;
+    }
     retries_.add(e, primary_for(engine_, r));
     engine_.timers().add(e, until);
     hold(e, own_reason);

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <span>
 #include <vector>
 
@@ -162,8 +163,9 @@ class request_order {
     topology_queue topology_;
     retry_queue retries_;
     routing::call_order calls_;
-    std::vector<bool> watched_;  // by node: all its requests are enrolled
-    routing::slot_set slots_;    // of enrolled requests
+    std::vector<bool> watched_;                         // by node: all its requests are enrolled
+    routing::slot_set slots_;                           // of enrolled requests
+    std::map<std::uint16_t, io::time_point> next_try_;  // after TRYAGAIN, by slot
     std::vector<routing::claim> claims_;
 };
 
