@@ -159,7 +159,7 @@ TEST_P(after_a_shared_write, wait_counts_for_a_blocking_write_although_a_write_w
 TEST_P(after_a_shared_write, wait_fails_while_the_connection_of_a_blocking_write_is_in_use) {
     const paused_node behind{home_replica};
     ASSERT_TRUE(run(blpop({key}, 1s)).value());
-    const auto next = c.try_execute(blpop({key}, 0s), boost::asio::use_future);
+    static_cast<void>(c.try_execute(blpop({key}, 0s), boost::asio::use_future));  // It ends with the client.
     wait_for_blocked(home, 1);
     EXPECT_EQ(count().error(), errc::connection_lost);
 }
@@ -188,7 +188,7 @@ TEST_P(after_a_shared_write, wait_counts_for_a_producer_while_a_consumer_blocks_
     wait_for_blocked(home, 1);
     run(rpush(key, "job")).value();
     EXPECT_TRUE(consumed.get());
-    const auto next = c.try_execute(blpop({key}, 0s), boost::asio::use_future);
+    static_cast<void>(c.try_execute(blpop({key}, 0s), boost::asio::use_future));  // It ends with the client.
     wait_for_blocked(home, 1);
     EXPECT_EQ(count(stretched(4s)).value(), 1);
 }

@@ -83,7 +83,8 @@ class model : public call_order_fixture::calls {
         if (sent_.at(node).empty()) return false;
         call& c = *sent_.at(node).front();
         sent_.at(node).pop_front();
-        const bool is_refused = node != primary_ || (refusals_ != 0 && refusals_-- != 0);
+        const bool is_refused = node != primary_ || refusals_ != 0;
+        if (node == primary_ && is_refused) --refusals_;
         if (is_refused) {
             order.returned(c, true, false);
             order.wake(c);
