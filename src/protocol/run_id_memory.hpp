@@ -3,9 +3,16 @@
 #pragma once
 
 #include <chrono>
+#include <string_view>
 #include <utility>
 
 namespace valkeyxx::protocol {
+
+/// Whether two run IDs show that their connections have reached different servers, or one server before and after its
+/// restart. An ID of a connection means nothing at the other server. An empty run ID shows nothing.
+[[nodiscard]] inline bool are_different_servers(std::string_view run_id, std::string_view other) noexcept {
+    return !run_id.empty() && !other.empty() && run_id != other;
+}
 
 class run_id_memory {
   public:

@@ -22,6 +22,21 @@ SCENARIO(store, cached_read_sees_a_confirmed_write_that_began_before_it) {
     EXPECT_EQ(found, "new");
 }
 
+// The ages of the connections hardly differ, so only the run ID tells them apart.
+SCENARIO(store, write_is_repeated_although_a_restarted_server_uses_the_id_of_its_connection_again) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings(both)};
+    servers.replica().stall_replication();
+    const auto counted = start(c, incr("n"));
+    pass(100ms);
+    servers.primary().connections.drop_packets();
+    servers.primary().crash();
+    servers.primary().restart();
+    servers.replica().resume_replication();
+    EXPECT_EQ(ending_of(counted.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("n"), "1");
+}
+
 SCENARIO(store, lost_script_fails_no_call_for_the_sake_of_another_key) {
     deployment servers{one_server};
     async_client c{servers.settings()};

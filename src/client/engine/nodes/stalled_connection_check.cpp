@@ -9,6 +9,7 @@
 #include "client/connection/connection_mark.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
+#include "protocol/run_id_memory.hpp"
 #include "protocol/server_version.hpp"
 #include "resp/field.hpp"
 #include "routing/nodes/former_primary.hpp"
@@ -152,14 +153,17 @@ class stalled_connection_check::question final : private timed {
             const auto c = s.on.open();
             c->answered(!is_answered_ ? answer::none
                         : is_busy     ? answer::works
-                        : reply       ? read(*reply, c->client_id(), s)
+                        : reply       ? read(*reply, *c, s)
                                       : answer::does_not_tell);
         }
     }
 
     // The oldest command was sent before the question. It has reached the node by now, or never will.
-    [[nodiscard]] answer read(reply_view reply, std::int64_t client, subject& s) const {
+    [[nodiscard]] answer read(reply_view reply, const connection& c, subject& s) const {
+        const std::int64_t client = c.client_id();
         if (!asks_for_list_ || client == 0) return answer::does_not_tell;
+        if (protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id()))
+            return answer::owes_nothing;
         const auto before = std::exchange(s.work, topology::read_client_work(reply, client, *s.connected_for));
         switch (s.work ? topology::outlook_of(*s.work, before) : topology::outlook::unclear) {
             case topology::outlook::replies:

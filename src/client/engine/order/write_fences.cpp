@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "protocol/run_id_memory.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/retry/repeat_rule.hpp"
 #include "topology/node_facts.hpp"
@@ -238,8 +239,7 @@ void write_fences::ask_next(routing::node_id node) {
 
 // The address may lead to another server by now, and a server that has restarted uses the same IDs again.
 bool write_fences::is_listed(const fence& f, const at_node& at, reply_view list) {
-    const std::string& run_id = at.query->answered_on().greeting().run_id();
-    if (!run_id.empty() && !f.run_id.empty() && run_id != f.run_id) return false;
+    if (protocol::are_different_servers(f.run_id, at.query->answered_on().greeting().run_id())) return false;
     // Not the time of the answer, which the client may read much later than the server has written it.
     const auto connected_for = std::chrono::floor<std::chrono::seconds>(at.asked_at - f.ready_at);
     return topology::is_same_client(list, f.client_id, connected_for);
