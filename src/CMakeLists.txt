@@ -12,7 +12,7 @@ else()
 endif()
 
 # Arrows point down only. Without sockets, clocks and threads: base <- resp <- command_core <- {commands, protocol,
-# topology <- routing <- features}, base <- config. With them: base <- io <- secrets, and the client, which sees both sides.
+# topology <- routing} <- features, base <- config. With them: base <- io <- secrets, and the client, which sees both sides.
 valkeyxx_module(base)
 valkeyxx_module(resp         SEES base)
 valkeyxx_module(command_core SEES resp)
@@ -23,7 +23,7 @@ valkeyxx_module(topology     SEES command_core)
 valkeyxx_module(routing      SEES topology LINKS Boost::headers)
 valkeyxx_module(features/blocking     SEES routing)
 valkeyxx_module(features/caching      SEES routing)
-valkeyxx_module(features/exactly_once SEES routing)
+valkeyxx_module(features/exactly_once SEES routing protocol)
 valkeyxx_module(features/membership   SEES routing)
 valkeyxx_module(features/pubsub       SEES routing)
 valkeyxx_module(features/scan         SEES features/membership)

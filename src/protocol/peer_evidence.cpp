@@ -46,7 +46,7 @@ void peer_evidence::client(reply_view reply, bool is_refused) {
 
 // ROLE counts only in place of a HELLO that was not sent, since all supported servers know HELLO.
 peer_kind peer_evidence::kind() const noexcept {
-    if (hello_ == answer::as_proxy || role_ == answer::as_proxy) return peer_kind::proxy;
+    if (hello_ == answer::as_proxy || role_ == answer::as_proxy) return peer_kind::declared_proxy;
     const bool was_greeted = hello_ != answer::not_asked;
     if ((was_greeted ? hello_ : role_) == answer::as_server && has_client_ && !lacks_client_)
         return peer_kind::one_server;

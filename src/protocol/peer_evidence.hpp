@@ -14,8 +14,9 @@ namespace valkeyxx::protocol {
 
 enum class peer_kind : std::uint8_t {
     one_server,
-    unproven,  ///< nothing shows that it is one server, or that it is a proxy
-    proxy,     ///< it says so, or knows none of the commands that tell what it is
+    unproven,        ///< nothing shows that it is one server, or that it is a proxy
+    declared_proxy,  ///< it says so, as Envoy does
+    proxy,           ///< it knows none of the commands that tell what it is, like twemproxy
 };
 
 /// Collects the replies of one handshake.

@@ -23,8 +23,7 @@ std::array<std::string_view, 2> once_attempts::begin_attempt(routing::node_id no
          .latest = io::unix_time() + time_left(place_.whole->deadline()) + once_of(engine_).ahead(node) + tolerance,
          .protocol = protocol,
          .in_doubt = place_.call->may_have_run_before(),
-         .may_be_proxy = once_of(engine_).may_be_proxy(node),
-         .is_proxy = once_of(engine_).is_proxy(node),
+         .peer = once_of(engine_).peer_at(node),
          .history = history_,
          .is_overtaken = overtaken_.has_value()});
     once_calls::attempt_room& room = once_of(engine_).room;

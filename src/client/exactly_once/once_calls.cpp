@@ -18,13 +18,8 @@ void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ah
     ahead_[node] = ahead;
 }
 
-bool once_calls::may_be_proxy(routing::node_id node) const {
-    const auto peer = engine_.connect_state_of(node).peer;
-    return peer && peer != protocol::peer_kind::one_server;
-}
-
-bool once_calls::is_proxy(routing::node_id node) const {
-    return node != routing::no_node && engine_.connect_state_of(node).peer == protocol::peer_kind::proxy;
+protocol::peer_kind once_calls::peer_at(routing::node_id node) const {
+    return engine_.connect_state_of(node).peer.value_or(protocol::peer_kind::one_server);
 }
 
 features::key_places once_calls::key_places() const {

@@ -29,10 +29,12 @@ class once_calls {
     }
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
 
+    /// What the last handshake with the node has shown; `one_server` before the first.
+    [[nodiscard]] protocol::peer_kind peer_at(routing::node_id node) const;
     /// Whether a handshake with the node has left open that it divides the keys among servers.
-    [[nodiscard]] bool may_be_proxy(routing::node_id node) const;
-    /// Whether it has shown that.
-    [[nodiscard]] bool is_proxy(routing::node_id node) const;
+    [[nodiscard]] bool may_be_proxy(routing::node_id node) const {
+        return peer_at(node) != protocol::peer_kind::one_server;
+    }
     [[nodiscard]] features::key_places key_places() const;
     /// For separate calls that share a request. Requires a topology.
     [[nodiscard]] features::sharing_scope sharing_scope() const;

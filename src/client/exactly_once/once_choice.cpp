@@ -36,8 +36,8 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for,
     std::string room;
     const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
     if (plan.obstacle() != nullptr) return plan.obstacle();
-    if (once_of(e).key_places() == features::key_places::by_proxy && once_of(e).is_proxy(e.router().primary(0))) {
-        if (const char* const why = plan.obstacle_behind_proxy()) return why;
+    if (once_of(e).key_places() == features::key_places::by_proxy) {
+        if (const char* const why = plan.obstacle_behind(once_of(e).peer_at(e.router().primary(0)))) return why;
     }
     const bool optional = is_safe || (!asked_for && plan.is_optional());
     if (optional && once_of(e).leaves_out_optional()) return once_calls::no_right;

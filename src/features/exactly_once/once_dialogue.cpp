@@ -24,16 +24,20 @@ bool once_dialogue::may_have_expired(std::chrono::milliseconds at) const noexcep
     return earliest_ && at - *earliest_ > request_.record().kept_for / 2;
 }
 
+// Without evidence either way, a command keeps the keys that the user has given it.
+bool once_dialogue::may_miss_its_server(protocol::peer_kind peer) const noexcept {
+    if (peer == protocol::peer_kind::one_server) return false;
+    if (request_.joins_keys() || (!passes_keys_ && peer != protocol::peer_kind::unproven)) return true;
+    return !request_.follows_first_key() && needs_one_key(peer, form(), request_.first_command());
+}
+
 void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     if (terms.in_doubt) may_have_run();
     open_ = terms.latest;
     protocol_ = terms.protocol;
     const bool only_looks = terms.is_overtaken || expired_ || may_have_expired(terms.latest) ||
                             std::ranges::count(answered_, std::pair{terms.node, terms.history}) != 0;
-    // Without evidence either way, a command keeps the keys that the user has given it.
-    const bool may_miss_its_server =
-        terms.is_proxy ? !(passes_keys_ && request_.follows_first_key()) : terms.may_be_proxy && request_.joins_keys();
-    request_.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol);
+    request_.set_terms(terms.latest, may_miss_its_server(terms.peer) ? 1 : only_looks ? 0 : terms.protocol);
 }
 
 std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {

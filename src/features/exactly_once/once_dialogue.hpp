@@ -35,9 +35,8 @@ class once_dialogue {
         routing::node_id node = routing::no_node;
         std::chrono::milliseconds latest{};  ///< until when it may run, by the node's clock
         int protocol = 2;
-        bool in_doubt = false;      ///< an earlier attempt was sent, and has no reply
-        bool may_be_proxy = false;  ///< the node may divide the keys among servers by a rule of its own
-        bool is_proxy = false;      ///< it has shown that
+        bool in_doubt = false;  ///< an earlier attempt was sent, and has no reply
+        protocol::peer_kind peer = protocol::peer_kind::one_server;
         std::size_t history = 0;    ///< see routing::offset_memory::history()
         bool is_overtaken = false;  ///< a later command for its keys may have run
     };
@@ -61,6 +60,7 @@ class once_dialogue {
 
   private:
     void may_have_run() noexcept;
+    [[nodiscard]] bool may_miss_its_server(protocol::peer_kind peer) const noexcept;
     [[nodiscard]] bool may_have_expired(std::chrono::milliseconds at) const noexcept;
 
     once_request request_;

@@ -88,6 +88,11 @@ std::optional<std::string_view> only_key_of(const once_member& command) {
     return first;
 }
 
+bool needs_one_key(protocol::peer_kind peer, once_form how, const listed_command& first) noexcept {
+    const bool is_divided = how != once_form::transaction && first.request == request_policy::multi_shard;
+    return peer == protocol::peer_kind::proxy || (peer == protocol::peer_kind::declared_proxy && is_divided);
+}
+
 once_name read_once_name(std::string_view command) {
     for (std::size_t size = 0; (size = routing::request_size(command)) != command.size();) command.remove_prefix(size);
     const auto words = routing::words_of(command);

@@ -6,6 +6,8 @@
 #include <optional>
 #include <string_view>
 
+#include "features/exactly_once/once_script.hpp"
+#include "protocol/peer_evidence.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -52,6 +54,10 @@ bool skips_record_after(const command_facts& command, bool is_safe, std::string_
 const char* once_obstacle(const once_member& command, bool one_server);
 /// The key of a command that has only one, however often it names it.
 std::optional<std::string_view> only_key_of(const once_member& command);
+/// Whether a script with this command or transaction could run at another server than without a script, unless it has
+/// only one key. A declared proxy divides only commands such as DEL and MSET. It sends all others, transactions and
+/// scripts to the server of the first key.
+bool needs_one_key(protocol::peer_kind peer, once_form how, const listed_command& first) noexcept;
 /// Whether a server that is out of memory refuses the command.
 inline bool needs_memory(const listed_command& command) noexcept {
     return command.has(command_flags::denyoom) || command.has(command_flags::hash_script);

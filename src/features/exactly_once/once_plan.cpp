@@ -13,8 +13,8 @@ once_plan::once_plan(std::string_view request, const command_facts& facts, bool 
     obstacle_ = facts.how == handling::transaction ? plan_transaction(one_server) : plan_command(named, one_server);
 }
 
-const char* once_plan::obstacle_behind_proxy() const {
-    if (is_script(form_)) return nullptr;
+const char* once_plan::obstacle_behind(protocol::peer_kind peer) const {
+    if (is_script(form_) || !needs_one_key(peer, form_, *commands().front().facts->info)) return nullptr;
     const auto key = only_key_of(commands().front());
     const bool has_one_key =
         key && std::ranges::all_of(commands(), [&](const auto& c) { return only_key_of(c) == key; });

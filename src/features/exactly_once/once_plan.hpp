@@ -7,6 +7,7 @@
 
 #include "features/exactly_once/once_member.hpp"
 #include "features/exactly_once/once_script.hpp"
+#include "protocol/peer_evidence.hpp"
 
 namespace valkeyxx::features {
 
@@ -21,8 +22,8 @@ class once_plan {
 
     /// Why it cannot take effect once; nullptr: it can. The other functions require that.
     [[nodiscard]] const char* obstacle() const noexcept { return obstacle_; }
-    /// Why it cannot take effect once behind a proxy that divides the keys among servers; nullptr: it can.
-    [[nodiscard]] const char* obstacle_behind_proxy() const;
+    /// Why it cannot take effect once if the peer divides the keys among servers; nullptr: it can.
+    [[nodiscard]] const char* obstacle_behind(protocol::peer_kind peer) const;
     [[nodiscard]] once_form form() const noexcept { return form_; }
     [[nodiscard]] std::span<const once_member> commands() const noexcept {
         return queued_.empty() ? std::span{&single_, 1} : std::span{queued_};

@@ -76,7 +76,7 @@ void append_count(std::string& out, char kind, std::size_t count) {
 
 once_request::once_request(once_form how, once_record record, std::span<const once_member> commands,
                            std::uint64_t setting, const once_script& script)
-    : record_{std::move(record)}, form_{how} {
+    : record_{std::move(record)}, first_{commands.front().facts->info}, form_{how} {
     const bool has_setting = how != once_form::one && how != once_form::named;
     std::size_t most = 288 + record_.name.size();  // bytes of the request: the 288 are for what precedes the commands
     std::size_t words = has_setting ? 10 : 9;      // from EVALSHA to the setting, without the keys of the commands

@@ -71,6 +71,7 @@ class once_request {
     [[nodiscard]] bool follows_first_key() const noexcept { return follows_first_key_; }
     /// Whether it has independent commands, and these have different keys.
     [[nodiscard]] bool joins_keys() const noexcept { return joins_keys_; }
+    [[nodiscard]] const listed_command& first_command() const noexcept { return *first_; }
     [[nodiscard]] once_form form() const noexcept { return form_; }
     [[nodiscard]] const once_record& record() const noexcept { return record_; }
     /// Those of its commands, each once.
@@ -78,6 +79,7 @@ class once_request {
 
   private:
     once_record record_;
+    const listed_command* first_;
     std::string bytes_;
     std::string shorter_tail_;  // after leave_out()
     std::vector<routing::key_id> keys_;

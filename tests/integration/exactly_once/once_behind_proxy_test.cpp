@@ -187,6 +187,23 @@ TEST(behind_proxy_with_hello, command_with_several_keys_is_refused_only_if_the_p
     }
 }
 
+// Envoy sends these to the server of their first key, with or without a script.
+TEST(behind_proxy_with_hello, command_or_transaction_that_is_not_divided_keeps_its_record) {
+    sharding_proxy proxy{greeting_as("envoy-redis-proxy", 0), 1};
+    transaction both;
+    both.add(incr("{t}a"));
+    both.add(del("{t}b", "{t}c"));
+    both.exactly_once();
+    for (const bool is_connected : {false, true}) {
+        client c{once_through(proxy)};
+        c.execute(rpush("{t}from", "x"));
+        client next{once_through(proxy)};
+        if (is_connected) next.connect();
+        EXPECT_EQ(next.execute(raw("RPOPLPUSH", "{t}from", "{t}to").exactly_once()).view().text(), "x");
+        EXPECT_EQ(next.execute(both).get<std::int64_t>(0).value(), is_connected ? 2 : 1);
+    }
+}
+
 TEST(behind_proxy_with_hello, first_pipeline_of_a_store_writes_at_the_servers_of_its_keys) {
     const auto greets = greeting_as("envoy-redis-proxy", 0);
     sharding_proxy proxy{[&](int connection, const fake_server::request& r) -> std::optional<answer> {

@@ -44,10 +44,10 @@ TEST(peer_evidence, shows_one_server_for_all_versions_and_rights) {
 
 TEST(peer_evidence, shows_a_proxy_that_names_itself_or_lists_its_servers) {
     const std::string roles = std::string{"*2\r\n"} + primary + primary;
-    EXPECT_EQ(kind_after(hello_of("envoy-redis-proxy", ":0\r\n"), not_sent, {ok}), proxy);
-    EXPECT_EQ(kind_after(hello_of("SomeProxy"), not_sent, {ok}), proxy);
-    EXPECT_EQ(kind_after(not_sent, roles, {ok}), proxy);
-    EXPECT_EQ(kind_after(unknown, roles, {ok}), proxy);
+    EXPECT_EQ(kind_after(hello_of("envoy-redis-proxy", ":0\r\n"), not_sent, {ok}), declared_proxy);
+    EXPECT_EQ(kind_after(hello_of("SomeProxy"), not_sent, {ok}), declared_proxy);
+    EXPECT_EQ(kind_after(not_sent, roles, {ok}), declared_proxy);
+    EXPECT_EQ(kind_after(unknown, roles, {ok}), declared_proxy);
 }
 
 TEST(peer_evidence, takes_an_end_that_tells_nothing_for_a_proxy) {
