@@ -42,6 +42,21 @@ void sequences::leave(member& m) noexcept {
     m.links_.clear();
 }
 
+// In a backlog, it is usually at one end, or next to `own`. A search from the root would miss the processor's cache.
+auto sequences::nearest_in(const line& in, const link& first, const link& last, const link& own, nearest which) noexcept
+    -> const link* {
+    const sort_key place{first.key.first, own.key.second};
+    if (which == nearest::before) {
+        if (first.key >= place) return nullptr;
+        if (last.key < place) return &last;
+        const link* const previous =
+            &in == &line_of(own) && own.key == place ? &*std::prev(line::s_iterator_to(own)) : nullptr;
+        return previous != nullptr && previous->key < place ? previous : &*std::prev(in.lower_bound(place));
+    }
+    if (last.key <= place) return nullptr;
+    return which == nearest::last_after ? &last : first.key > place ? &first : &*in.upper_bound(place);
+}
+
 void sequences::set_standing(member& m, const standing& next) noexcept {
     m.now_ = next;
     for (link& each : m.links_) {

@@ -106,8 +106,8 @@ class sequences {
         };
         for (const link& own : m.links_) {
             const auto in_line = [&](const standing& s) { return test(s, own.in->name); };
-            search(own.in->full, m.number_, which, in_line, use);
-            if (own.is_full) search(own.in->partial, m.number_, which, in_line, use);
+            search(own.in->full, own, which, in_line, use);
+            if (own.is_full) search(own.in->partial, own, which, in_line, use);
         }
         return best;
     }
@@ -125,22 +125,20 @@ class sequences {
     };
 
     template <class Test, class Use>
-    static void search(const line& in, std::uint64_t number, nearest which, Test& test, Use& use) {
+    static void search(const line& in, const link& own, nearest which, Test& test, Use& use) {
         constexpr auto highest = std::numeric_limits<std::uint64_t>::max();
         for (auto first = in.begin(); first != in.end();) {
             const std::uint64_t code = first->key.first;
             const auto end = in.rbegin()->key.first == code ? in.end() : in.upper_bound({code, highest});
-            const bool has_any =
-                which == nearest::before ? first->key.second < number : std::prev(end)->key.second > number;
-            if (has_any && test(standing::of(code))) {
-                const auto found = which == nearest::before  ? std::prev(in.lower_bound({code, number}))
-                                   : which == nearest::after ? in.upper_bound({code, number})
-                                                             : std::prev(end);
-                use(*found->owner);
+            if (test(standing::of(code))) {
+                if (const link* const found = nearest_in(in, *first, *std::prev(end), own, which)) use(*found->owner);
             }
             first = end;
         }
     }
+    /// Among the links from `first` to `last`, which are all those with one standing.
+    static const link* nearest_in(const line& in, const link& first, const link& last, const link& own,
+                                  nearest which) noexcept;
 
     static line& line_of(const link& l) noexcept { return l.is_full ? l.in->full : l.in->partial; }
 
