@@ -25,7 +25,6 @@ class watcher final : public observer {
         });
     }
     void retried(std::string_view command, std::string_view reason) override {
-        if (reason.starts_with("TRYAGAIN")) ++told_to_try_again;
         log_([&] { return "client: " + std::string{command} + " waits: " + std::string{reason}; });
     }
     void topology_changed(const shard_map& now) override {
@@ -42,8 +41,6 @@ class watcher final : public observer {
     void refresh_failed(const endpoint& node, const error& why) override {
         log_([&] { return "client: no topology from " + node.text() + ": " + why.message(); });
     }
-
-    std::size_t told_to_try_again = 0;
 
   private:
     trace& log_;

@@ -21,7 +21,7 @@ void backlog_faults::resume(node& n) const {
 }
 
 void backlog_faults::let_time_pass(duration length) const {
-    world_.computer.sleep_for(length);
+    world_.computer.sleep_for(length);  // in virtual time: how long a step of the fault lasts
 }
 
 void backlog_faults::wait_until_settled() const {

@@ -23,7 +23,7 @@ enum class trouble : std::uint8_t {
     read_only,       ///< the same, with READONLY
     lost_scripts,    ///< SCRIPT FLUSH
     no_records,      ///< the user may not run scripts
-    failover,        ///
+    failover,        ///< a replica becomes the primary
     migration,       ///< the slots move quickly, to a node that pauses writes
     slow_migration,  ///< they move for seconds, and no node pauses writes meanwhile
 };

@@ -36,7 +36,6 @@ constexpr std::uint64_t unit = 20;
 constexpr std::uint64_t work_without_calls = 5'000'000 * unit;
 constexpr std::uint64_t work_of_rare_event = 1'000'000 * unit;  // that only the large size may meet
 constexpr std::uint64_t work_for_command_and_fault = 30'000 * unit;
-constexpr std::uint64_t work_for_tryagain = 3'000 * unit;
 constexpr std::uint64_t work_to_close = 100'000 * unit;
 constexpr std::uint64_t work_to_close_command = 2'000 * unit;
 constexpr std::uint64_t work_to_drop_reply = 50 * unit;  // of a command that has timed out
@@ -76,7 +75,6 @@ class sized_run {
                 .trace = world_.log.lines(),
                 .commands = calls_.commands(),
                 .failed = calls_.failed_commands(),
-                .told_to_try_again = watcher_->told_to_try_again,
                 .work = client_work.blocks,
                 .fingerprint = world_.net.observed().value()};
     }
@@ -108,7 +106,7 @@ class sized_run {
 
     void let_gap_pass() {
         if (!plan_.servers.single) use_other_key(raw("SET", "a", "in the last shard"));
-        world_.computer.sleep_for(plan_.gap);
+        world_.computer.sleep_for(plan_.gap);  // in virtual time
     }
 
     void use_other_key(const command<value>& c) {
@@ -188,48 +186,30 @@ void compare(const outcome& small, outcome& large) {
     large.violation = large.violation ? text + ", or more: " + *large.violation : text;
 }
 
-outcome run_small(const backlog_plan& p, trace::mode m) {
-    return run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
-}
-
-outcome run_large(const backlog_plan& p, const outcome& small, trace::mode m) {
-    if (small.violation) return small;
-    const std::uint64_t budget = std::min(work_without_calls + growth_that_stops * small.work, budget_for(p, p.calls));
-    outcome large = run_size(p, p.calls, budget, m);
+outcome run_beside(const outcome& small, const backlog_plan& p, std::size_t calls, trace::mode m) {
+    const std::uint64_t budget = std::min(work_without_calls + growth_that_stops * small.work, budget_for(p, calls));
+    outcome large = run_size(p, calls, budget, m);
     compare(small, large);
     return large;
 }
 
-// A call gets TRYAGAIN, and is retried until its slot has moved, only if some of its keys or records do not exist yet.
-// If that is so for a greater share of the large size, the sizes have met different faults.
-bool has_met_more_tryagain(const outcome& small, const outcome& large) {
-    return 2 * large.told_to_try_again * small.commands > 3 * small.told_to_try_again * large.commands;
-}
-
-// The client's pauses are random, so one size may need an attempt more than the other. And a run may be the first
-// to need a table that the process computes once. So a seed whose work has grown too much runs again, and is compared
-// with the most costly of several small runs.
-outcome run_both_sizes(const backlog_plan& p, trace::mode m) {
-    constexpr int further_small_runs = 6;
-    outcome small = run_small(p, m);
-    outcome large = run_large(p, small, m);
+// Two sizes can meet the fault differently: the larger one may fill a socket's buffer, get TRYAGAIN, or draw a pause
+// that costs it another attempt. Such a step in the work comes once. Work that grows faster than the calls does so
+// again with four times as many.
+outcome run_sizes(const backlog_plan& p, trace::mode m) {
+    const outcome small = run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
+    if (small.violation) return small;
+    outcome large = run_beside(small, p, p.calls, m);
     if (!large.has_grown_too_much) return large;
-    backlog_plan other = p;
-    for (int i = 0; i < further_small_runs; ++i) {
-        ++other.servers.seed;
-        outcome again = run_small(other, trace::mode::off);
-        if (!again.violation && again.work > small.work) small = std::move(again);
-    }
-    large = run_large(p, small, m);
-    if (!large.has_grown_too_much || !has_met_more_tryagain(small, large)) return large;
-    return run_size(p, p.calls, budget_for(p, p.calls) + (large.told_to_try_again * work_for_tryagain), m);
+    large = run_size(p, p.calls, budget_for(p, p.calls), m);  // It may have been stopped early.
+    return large.violation ? large : run_beside(large, p, p.calls * size_factor, m);
 }
 
 }  // namespace
 
 outcome run(const backlog_plan& p, trace::mode m) {
     if (m == trace::mode::all) std::puts(p.text().c_str());
-    outcome result = run_both_sizes(p, m);
+    outcome result = run_sizes(p, m);
     if (result.violation) result.violation->append(" [" + p.text() + "]");
     return result;
 }

@@ -15,9 +15,8 @@ namespace valkeyxx::simulation::backlog {
 struct outcome {
     std::optional<std::string> violation;
     std::deque<std::string> trace;  ///< the last lines, if asked for
-    std::size_t commands = 0;       ///< of the last size that has run, as are the next three
+    std::size_t commands = 0;       ///< of the last size that has run, as are the next two
     std::size_t failed = 0;
-    std::size_t told_to_try_again = 0;
     std::uint64_t work = 0;  ///< in basic blocks
     double growth = 0;       ///< of the work, from the small size to the large
     bool was_compared = false;
