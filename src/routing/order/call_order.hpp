@@ -45,8 +45,8 @@ class call_order {
         call_stage after_verdict_ = call_stage::waiting;
     };
 
-    /// The call is `waiting` at first. If it has been enrolled before, it keeps its stage. Throws std::bad_alloc, and
-    /// is then in no sequence.
+    /// Enters the call into the sequences that it claims, and takes it out of all others. A new call is `waiting`; any
+    /// other keeps its stage. If this throws std::bad_alloc, the call is in no sequence.
     /// @param claims  empty: it has no order, but can be woken
     void enrol(call& c, std::uint64_t number, std::span<const claim> claims, base::flag_set<call_trait> traits);
     /// It has its result.

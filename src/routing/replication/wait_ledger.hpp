@@ -44,7 +44,7 @@ class wait_ledger {
     /// The write on an exclusive connection that wrote() has just noted has begun after the end of all writes on the
     /// shared connection. So the caller of those may have made it, too.
     void follows_shared_writes(node_id node) noexcept;
-    /// The shared connection has carried a write since then, of which wrote() was not told.
+    /// The shared connection may have carried a write after that exclusive one, without a call of wrote().
     void may_have_written_since(node_id node) noexcept { nodes_[node].followed_at = 0; }
     /// A write has succeeded that ran apart from the shared connection. It may be that of any caller.
     /// @param last_started  the number of the last command that has started so far

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/connection/wrapped_command.hpp"
+#include "client/engine/order/request_traits.hpp"
 
 namespace valkeyxx::clients {
 
@@ -52,7 +53,7 @@ bool once_order::may_precede_sibling(const request& r) const noexcept {
     if (whose->once <= (r.is_wrapped() ? 1U : 0U)) return false;
     const routing::order_key slot = r.route.attempt.ordered_by();
     if (slot == routing::every_slot) return true;
-    if (!r.is_wrapped() && r.facts().info->has(command_flags::readonly)) return false;
+    if (only_reads(r)) return false;
     return sequences_.has({.caller = whose, .of = routing::every_slot}) ||
            (!r.is_wrapped() && sequences_.has({.caller = whose, .of = slot}));
 }

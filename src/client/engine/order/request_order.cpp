@@ -62,7 +62,7 @@ order_entry& request_order::entry_of(request& r) {
     }
     order_entry& e = *r.order.entry;
     // A server may correct the keys that the client has guessed.
-    if (const routing::order_key slot = order_key_of(engine_, r); is_new || slot != e.enrolled) {
+    if (const routing::order_key slot = ordered_by(engine_, r); is_new || slot != e.enrolled) {
         const auto traits = describe(engine_, r, claims_);
         calls_.enrol(e, r.number(), claims_, traits);
         e.enrolled = slot;
@@ -117,7 +117,7 @@ void request_order::watch(routing::node_id node) {
     if (node == no_node || (node < watched_.size() && watched_[node])) return;
     try {
         engine_.nodes().for_each_request(node, [this](request& r) {
-            if (order_key_of(engine_, r) != no_slot) enrol_sent(r);
+            if (ordered_by(engine_, r) != no_slot) enrol_sent(r);
         });
     } catch (const std::bad_alloc&) {
         note_change();
@@ -148,13 +148,12 @@ bool request_order::passes(request& r, origin from, const routing::step& next) {
 }
 
 bool request_order::keeps_order(request& r, origin from, const routing::step& next) {
-    if (order_key_of(engine_, r) == no_slot) {
+    if (ordered_by(engine_, r) == no_slot) {
         if (r.order.entry != nullptr) ended(r);
         return true;
     }
     if (order_entry* const e = r.order.entry; e != nullptr && std::exchange(e->has_just_passed, false)) {
-        if (from == origin::routed && e->now().node == next.node && e->enrolled == order_key_of(engine_, r))
-            return true;
+        if (from == origin::routed && e->now().node == next.node && e->enrolled == ordered_by(engine_, r)) return true;
     }
     const bool has_node = from >= origin::routed;
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
@@ -248,7 +247,7 @@ void request_order::hold(order_entry& e, bool own_reason) noexcept {
 }
 
 void request_order::waits_for_room(request& r, routing::node_id node) {
-    if (order_key_of(engine_, r) == no_slot || (r.order.entry == nullptr && !is_watched(r, node))) return;
+    if (ordered_by(engine_, r) == no_slot || (r.order.entry == nullptr && !is_watched(r, node))) return;
     calls_.is_at(entry_of(r), routing::call_stage::queued, {.node = node});
 }
 
@@ -361,7 +360,7 @@ void request_order::doubt_scripts_on(connection& c) {
 void request_order::lost(std::span<const casualty> all) {
     if (engine_.closed()) return;
     for (const casualty& c : all) {
-        if (order_key_of(engine_, *c.who) == no_slot) continue;
+        if (ordered_by(engine_, *c.who) == no_slot) continue;
         enrol_sent(*c.who);
         const bool repeats_anyway = routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
         if (c.sent && may_write(*c.who) && !repeats_anyway) may_have_run(*c.who);
@@ -369,7 +368,7 @@ void request_order::lost(std::span<const casualty> all) {
 }
 
 bool request_order::returned(request& r, returning how, const request* in_place_of) {
-    if (order_key_of(engine_, r) == no_slot) return true;
+    if (ordered_by(engine_, r) == no_slot) return true;
     order_entry& e = enrol_sent(r);
     note_trouble(e);
     watch(r.route.attempt.at());
@@ -412,7 +411,7 @@ void request_order::given_up(request& r) noexcept try {
         whose->given_up = std::max(whose->given_up, r.number());
         whose->given_up_without_record = whose->given_up_without_record || !r.is_wrapped();
     }
-    if (order_key_of(engine_, r) == no_slot) return;
+    if (ordered_by(engine_, r) == no_slot) return;
     order_entry& e = enrol_sent(r);
     watch(r.route.attempt.at());
     calls_.overtakes(e, repeats_anyway ? call_order::outcome::given_up_by_key : call_order::outcome::given_up);

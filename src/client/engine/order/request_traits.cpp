@@ -11,10 +11,6 @@
 namespace valkeyxx::clients {
 namespace {
 
-bool only_reads(const request& r) noexcept {
-    return !r.is_wrapped() && r.facts().info->has(command_flags::readonly);
-}
-
 bool must_not_be_undone(const request& r) noexcept {
     return r.is_confirmed() && routing::harmful_twice(r.facts()) && !r.own().repeatable();
 }
@@ -31,13 +27,17 @@ routing::behind_records records_before(engine& e, const request& r) noexcept {
 
 }  // namespace
 
+bool only_reads(const request& r) noexcept {
+    return !r.is_wrapped() && r.facts().info->has(command_flags::readonly);
+}
+
 // The calls of threads have no order, and a pattern waits for each reply.
 bool is_among_calls(const engine& e, const request& r) noexcept {
     return !e.has_waiters() && !r.facts().info->has(command_flags::of_pattern) && r.leases() == nullptr &&
            !r.own().apart();
 }
 
-routing::order_key order_key_of(const engine& e, const request& r) noexcept {
+routing::order_key ordered_by(const engine& e, const request& r) noexcept {
     const bool has_order = r.route.attempt.is_ordered() && (r.has_caller() || is_among_calls(e, r));
     return has_order ? r.route.attempt.ordered_by() : routing::no_slot;
 }
@@ -53,7 +53,7 @@ std::vector<routing::key_id> likely_keys_of(const request& r) {
 base::flag_set<routing::call_trait> describe(const engine& e, const request& r, std::vector<routing::claim>& claims) {
     using enum routing::call_trait;
     base::flag_set<routing::call_trait> traits;
-    const routing::order_key slot = order_key_of(e, r);
+    const routing::order_key slot = ordered_by(e, r);
     claims.clear();
     if (slot == routing::no_slot) return traits;
     const bool among_calls = is_among_calls(e, r);

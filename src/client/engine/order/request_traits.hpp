@@ -8,10 +8,12 @@
 
 namespace valkeyxx::clients {
 
+/// Whether it changes nothing, and has no record.
+[[nodiscard]] bool only_reads(const request& r) noexcept;
 /// Whether it keeps its order with the other calls of the client, and not only with those of its caller.
 [[nodiscard]] bool is_among_calls(const engine& e, const request& r) noexcept;
 /// With which requests it keeps its order; `no_slot`: with none.
-[[nodiscard]] routing::order_key order_key_of(const engine& e, const request& r) noexcept;
+[[nodiscard]] routing::order_key ordered_by(const engine& e, const request& r) noexcept;
 /// Its keys, as far as they are known, each once.
 [[nodiscard]] std::vector<routing::key_id> likely_keys_of(const request& r);
 /// Replaces the contents of `claims`, and returns the traits that go with them.
