@@ -45,13 +45,15 @@ void once_attempts::release_earlier_records() noexcept {
     earlier_records_.clear();
 }
 
-bool once_attempts::holds_writes() const noexcept {
-    return is_safe_ || (has_record_elsewhere_ && !once_of(engine_).has_had_record_elsewhere());
+once_order::risk once_attempts::risk_of_refusal() const noexcept {
+    using enum once_order::risk;
+    return is_safe_ ? optional : has_record_elsewhere_ ? other_slot : none;
 }
 
 // A record for any slot is in slot 0.
 void once_attempts::note_record() const noexcept {
-    once_of(engine_).note_record(has_record_elsewhere_ && place_.call->facts().slot != 0);
+    once_of(engine_).note_record();
+    if (has_record_elsewhere_ && place_.call->facts().slot != 0) engine_.order().once_calls().trust_other_slots();
 }
 
 std::size_t once_attempts::history_of(routing::node_id node) const noexcept {

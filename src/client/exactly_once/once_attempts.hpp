@@ -56,9 +56,7 @@ class once_attempts final : public wrapped_command {
     /// The write is safe to repeat: see features::skips_record_after().
     void allow_repeats() noexcept { is_safe_ = true; }
     [[nodiscard]] bool is_safe_to_repeat() const noexcept { return is_safe_; }
-    /// Whether the server may refuse a record that the write could do without, or could have in its own slot. The write
-    /// must not fail for that, so later writes must not overtake it: see once_order::holds_writes().
-    [[nodiscard]] bool holds_writes() const noexcept;
+    [[nodiscard]] once_order::risk risk_of_refusal() const noexcept;
     /// The server has kept the record.
     void note_record() const noexcept;
     /// The request is sent for these.

@@ -125,7 +125,8 @@ void once_call::enter_order() {
     const bool by_key =
         !engine_.has_waiters() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
     const bool is_followed_anyway = engine_.runs_once() && call_.is_confirmed();
-    engine_.order().once_calls().enter(place_, by_key, attempts_.holds_writes() && !is_followed_anyway);
+    engine_.order().once_calls().enter(place_, by_key,
+                                       is_followed_anyway ? once_order::risk::none : attempts_.risk_of_refusal());
     if (!call_.order.named || attempts_.earlier().empty()) return;
     features::once_records& records = once_of(engine_).records;
     reserved_ = records.take(whole_.facts().slot);

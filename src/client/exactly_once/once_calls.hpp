@@ -57,12 +57,7 @@ class once_calls {
     /// records. Optional ones are then left out, until a server keeps another record. With
     /// `min_replicas_acknowledging`, only that of a transaction is optional.
     [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
-    /// @param is_elsewhere  in another slot than a key of its request
-    void note_record(bool is_elsewhere) noexcept {
-        is_refused_ = false;
-        has_had_record_elsewhere_ = has_had_record_elsewhere_ || is_elsewhere;
-    }
-    [[nodiscard]] bool has_had_record_elsewhere() const noexcept { return has_had_record_elsewhere_; }
+    void note_record() noexcept { is_refused_ = false; }
     [[nodiscard]] bool leaves_out_optional() const noexcept;
     /// The same for features::is_safe_write(), whose record is always optional.
     [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
@@ -104,7 +99,6 @@ class once_calls {
     bool is_refused_ = false;
     bool has_met_old_server_ = false;
     bool keeps_slots_apart_ = false;
-    bool has_had_record_elsewhere_ = false;
 };
 
 /// Creates the object on first use.

@@ -211,5 +211,19 @@ SCENARIO(without_replicas, writes_without_a_record_do_not_wait_for_shared_calls)
     EXPECT_EQ(only.count_of("EVALSHA"), 20);
 }
 
+// They wait for the first reply, which shows that the server takes a record in another slot than the keys.
+SCENARIO(without_replicas, first_burst_of_a_client_does_not_take_a_round_trip_for_each_write) {
+    only.set_round_trip(100ms);
+    async_client fresh{servers.settings("repeat=exactly_once&command_timeout=30s")};
+    call(fresh, get("a")).value();
+    for (int i = 0; i < 50; ++i) {
+        start(fresh, append("a", "1"));
+        start(fresh, set("a", std::to_string(i)));
+    }
+    const auto last = start(fresh, get("a"));
+    EXPECT_EQ(last.get().value(), "49");
+    EXPECT_LT(last.took(), 400ms);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::shared_call_test

@@ -17,7 +17,7 @@ void once_order::place::find_earlier(std::vector<const request*>& calls) const {
     calls.erase(std::unique(calls.begin(), calls.end()), calls.end());
 }
 
-void once_order::enter(place& p, bool by_key, bool holds_writes) {
+void once_order::enter(place& p, bool by_key, risk of_refusal) {
     caller* const whose = p.call->order.caller;
     const auto keys = p.call->wrapped()->keys();
     claims_.clear();
@@ -34,16 +34,18 @@ void once_order::enter(place& p, bool by_key, bool holds_writes) {
     for (const routing::key_id key : keys.first(by_key ? keys.size() : 0)) claims_.push_back({.name = {.of = key}});
     if (claims_.empty()) return;
     sequences_.join(p, p.whole->number(), claims_);
-    p.holds_writes = holds_writes && by_key;
+    p.holds_for = by_key ? of_refusal : risk::none;
     p.is_confirmed = p.call->is_confirmed();
-    holding_ += p.holds_writes ? 1 : 0;
+    holding_ += holds(p) ? 1 : 0;
+    optional_ += p.holds_for == risk::optional ? 1 : 0;
     confirmed_ += p.is_confirmed ? 1 : 0;
     if (whose != nullptr) ++whose->once;
 }
 
 void once_order::leave(place& p) noexcept {
     sequences_.leave(p);
-    holding_ -= p.holds_writes ? 1 : 0;
+    holding_ -= holds(p) ? 1 : 0;
+    optional_ -= p.holds_for == risk::optional ? 1 : 0;
     confirmed_ -= p.is_confirmed ? 1 : 0;
     if (p.call->has_caller()) --p.call->order.caller->once;
 }
