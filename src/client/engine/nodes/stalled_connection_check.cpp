@@ -162,7 +162,9 @@ class stalled_connection_check::question final : private timed {
     [[nodiscard]] answer read(reply_view reply, const connection& c, subject& s) const {
         const std::int64_t client = c.client_id();
         if (!asks_for_list_ || client == 0) return answer::does_not_tell;
-        if (protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id()))
+        // A proxy has its own IDs, and may pass INFO on to any of its servers.
+        if (!c.greeting().may_be_proxy() &&
+            protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id()))
             return answer::owes_nothing;
         const auto before = std::exchange(s.work, topology::read_client_work(reply, client, *s.connected_for));
         switch (s.work ? topology::outlook_of(*s.work, before) : topology::outlook::unclear) {
