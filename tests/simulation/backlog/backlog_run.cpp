@@ -201,8 +201,10 @@ outcome run_sizes(const backlog_plan& p, trace::mode m) {
     if (small.violation) return small;
     outcome large = run_beside(small, p, p.calls, m);
     if (!large.has_grown_too_much) return large;
-    large = run_size(p, p.calls, budget_for(p, p.calls), m);  // It may have been stopped early.
-    return large.violation ? large : run_beside(large, p, p.calls * size_factor, m);
+    outcome whole = run_size(p, p.calls, budget_for(p, p.calls), m);  // `large` may have been stopped early.
+    if (whole.violation) return whole;
+    outcome largest = run_beside(whole, p, p.calls * size_factor, m);
+    return largest.violation || largest.was_compared ? std::move(largest) : std::move(large);
 }
 
 }  // namespace
