@@ -33,6 +33,7 @@ class order_entry final : public routing::call_order::call, public timed {
     routing::order_key enrolled = routing::no_slot;  ///< what its sequences were chosen for
     std::uint64_t calm_since = 0;                    ///< see request_order::changes_; 0: it has had trouble
     bool has_just_passed = false;                    ///< the gate after a wait, and is being routed
+    bool is_probe = false;                           ///< it has had TRYAGAIN, and has waited for no other call since
     // Kept by the retry_queue.
     routing::node_id line = routing::no_node;
     boost::intrusive::set_member_hook<auto_unlink> in_line;

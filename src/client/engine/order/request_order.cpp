@@ -171,6 +171,7 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
     }
     if (has_node) r.route.attempt.not_sent();
     e.asked = next.asking ? node : no_node;
+    e.is_probe = false;
     retries_.add(e, primary_for(engine_, r));
     note_trouble(e);
     r.waited.reason = reason_at(engine_.router(), r.order.waits_for);
@@ -214,7 +215,8 @@ bool request_order::survives_verdict(order_entry& e) noexcept {
 
 void request_order::wait_until(request& r, io::time_point until, bool own_reason) {
     order_entry& e = entry_of(r);
-    if (r.route.attempt.was_split()) {  // Sent together, the requests share a write, a script's text and a WAIT.
+    e.is_probe = r.route.attempt.was_split();
+    if (e.is_probe) {  // Sent together, the requests share a write, a script's text and a WAIT.
         io::time_point& common = next_try_[r.route.attempt.slot()];
         if (common <= io::clock::now()) common = until;
         until = common;

@@ -83,10 +83,12 @@ routing::node_id primary_for(const engine& e, const request& r) noexcept {
     return r.route.attempt.has_slot() ? e.router().primary(r.route.attempt.slot()) : routing::no_node;
 }
 
-// After TRYAGAIN, the node may refuse the command again, and run the next one of its caller.
+// After TRYAGAIN, the node may refuse the command again, and run the next one of its caller. Of the calls with records
+// for a key, only the first one asks whether the slot has moved.
 routing::way_to_node way_of(const request& r, routing::node_id node, bool asking) noexcept {
     using enum routing::way_kind;
-    const bool is_alone = r.route.attempt.is_suspect() || (r.has_caller() && r.route.attempt.was_split());
+    const bool asks_first = r.has_caller() || (r.is_wrapped() && r.order.entry != nullptr && r.order.entry->is_probe);
+    const bool is_alone = r.route.attempt.is_suspect() || (asks_first && r.route.attempt.was_split());
     return {.node = node, .kind = is_alone ? alone : asking ? asked : shared};
 }
 
