@@ -204,7 +204,7 @@ def read_member(owner, code):
     if re.search(r"^friend |~|\boperator\b|= (?:delete|default);$", code):
         return None
     if not re.match(r"[^={]*\(", code):
-        return re.sub(r"( = )?\{\};$|;$", "", code)
+        return re.sub(r"( = )?\{\};$| = detail::no_\w+\(\);$|;$", "", code)
     function = read_function(code, [])
     where = f"{owner}::" if re.search(r"\bstatic\b", code) else ""
     result = "" if where or function.name == owner else function.result + " "

@@ -346,6 +346,10 @@ result<commands::command_entry> reply_to<commands::command_entry>::from(reply_vi
     return one;
 }
 
+std::vector<std::pair<std::string, commands::command_doc>> detail::no_subcommands() noexcept {
+    return {};
+}
+
 result<commands::command_doc> reply_to<commands::command_doc>::from(reply_view v) {
     using doc = commands::command_doc;
     static constexpr field<doc> fields[] = {

@@ -24,6 +24,18 @@
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
+struct command_doc;
+}  // namespace valkeyxx::commands
+
+namespace valkeyxx::detail {
+
+/// In place of `{}`, which Clang with libstdc++ 14 cannot compile within command_doc: the constructor of the vector and
+/// the definition of the pair would each need the other.
+std::vector<std::pair<std::string, commands::command_doc>> no_subcommands() noexcept;
+
+}  // namespace valkeyxx::detail
+
+namespace valkeyxx::commands {
 
 // --- keys ------------------------------------------------------------------------------------------------------------
 
@@ -385,7 +397,7 @@ struct command_doc {
     std::string replaced_by = {};
     std::vector<std::pair<std::string, std::string>> history = {};  ///< versions and their changes
     value arguments = {};
-    std::vector<std::pair<std::string, command_doc>> subcommands = {};
+    std::vector<std::pair<std::string, command_doc>> subcommands = detail::no_subcommands();
 };
 
 /// Returns how many commands the server has.
