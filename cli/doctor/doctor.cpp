@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <CLI/CLI.hpp>
 
 #include "cli/doctor/examine.hpp"
 #include "cli/doctor/report.hpp"

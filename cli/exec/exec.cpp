@@ -8,8 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <CLI/CLI.hpp>
 
 #include "cli/common/pipe_input.hpp"
 #include "cli/common/same_word.hpp"

@@ -7,8 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <CLI/CLI.hpp>
 #include <boost/asio/ip/address.hpp>
 
 #include <valkeyxx/log.hpp>
