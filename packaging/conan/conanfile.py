@@ -32,7 +32,7 @@ class Valkeyxx(ConanFile):
 
     def requirements(self):
         self.requires("boost/[>=1.81 <2]", transitive_headers=True)
-        self.requires("openssl/[>=3 <4]", transitive_libs=True)  # valkeyxx::testing is always static
+        self.requires("openssl/[>=3 <5]", transitive_libs=True)  # valkeyxx::testing is always static
 
     def validate(self):
         check_min_cppstd(self, 20)

@@ -44,13 +44,14 @@ certificate_files make_certificate(const std::string& stem, const certificate_co
     static std::atomic<long> serial{0};
     const auto key = take_openssl(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), &EVP_PKEY_free, "make a key");
     const auto made = take_openssl(X509_new(), &X509_free, "make a certificate");
-    const auto* subject = reinterpret_cast<const unsigned char*>(content.subject.c_str());
+    const auto subject = take_openssl(X509_NAME_new(), &X509_NAME_free, "make a name");
+    const auto* common_name = reinterpret_cast<const unsigned char*>(content.subject.c_str());
     check_openssl(X509_set_version(made.get(), X509_VERSION_3) == 1 &&
                       ASN1_INTEGER_set(X509_get_serialNumber(made.get()), ++serial) == 1 &&
                       X509_time_adj_ex(X509_getm_notBefore(made.get()), 0, -60, nullptr) != nullptr &&
                       X509_time_adj_ex(X509_getm_notAfter(made.get()), content.days, 0, nullptr) != nullptr &&
-                      X509_NAME_add_entry_by_txt(X509_get_subject_name(made.get()), "CN", MBSTRING_UTF8, subject, -1,
-                                                 -1, 0) == 1 &&
+                      X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8, common_name, -1, -1, 0) == 1 &&
+                      X509_set_subject_name(made.get(), subject.get()) == 1 &&
                       X509_set_pubkey(made.get(), key.get()) == 1,
                   "fill in a certificate");
     if (by == nullptr) {
