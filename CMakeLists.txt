@@ -34,7 +34,10 @@ find_package(Threads REQUIRED)
 if(VALKEYXX_TLS)
   include(cmake/openssl.cmake)
 endif()
-find_package(Boost 1.81 REQUIRED)  # headers only
+include(cmake/find_boost.cmake)
+if(NOT Boost_FOUND)
+  message(FATAL_ERROR "${valkeyxx_NOT_FOUND_MESSAGE}")
+endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(cmake/parent_flags.cmake)

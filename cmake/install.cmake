@@ -22,7 +22,7 @@ endif()
 
 # The library's own list of links decides what its users must find; a static library needs the private ones, too.
 get_target_property(links valkeyxx LINK_LIBRARIES)
-set(package_dependencies "find_dependency(Threads)\nfind_dependency(Boost 1.81)")
+set(package_dependencies "find_dependency(Threads)")
 set(pc_requires_private "")
 if("OpenSSL::SSL" IN_LIST links)
   string(APPEND package_dependencies "\nfind_dependency(OpenSSL)")
@@ -47,7 +47,7 @@ configure_package_config_file(cmake/valkeyxxConfig.cmake.in ${PROJECT_BINARY_DIR
 # Projects for an earlier minor version still compile, although the ABI differs.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/valkeyxxConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/valkeyxxConfig.cmake ${PROJECT_BINARY_DIR}/valkeyxxConfigVersion.cmake
-  DESTINATION ${package_dir} COMPONENT dev)
+  cmake/find_boost.cmake DESTINATION ${package_dir} COMPONENT dev)
 
 # Paths relative to the .pc file, so that `cmake --install --prefix` and moved trees work.
 set(pc_dir ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig)

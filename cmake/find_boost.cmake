@@ -1,0 +1,15 @@
+# Looks for the headers of Boost, for this project and for the installed package; Boost_FOUND says whether they are there.
+if(NOT Boost_NO_BOOST_CMAKE)
+  find_package(Boost 1.81 CONFIG QUIET)
+endif()
+if(Boost_NO_BOOST_CMAKE OR NOT Boost_FOUND)
+  # An unpacked release has no files for CMake. Only the module FindBoost finds it, which CMake 3.30 hides behind a policy.
+  if(POLICY CMP0167)
+    cmake_policy(SET CMP0167 OLD)
+  endif()
+  find_package(Boost 1.81 MODULE QUIET)
+endif()
+if(NOT Boost_FOUND)
+  set(valkeyxx_NOT_FOUND_MESSAGE "valkeyxx needs the headers of Boost 1.81 or newer. Install them, or unpack a release of \
+Boost and name its folder: -DBoost_NO_BOOST_CMAKE=ON -DBoost_INCLUDE_DIR=FOLDER")
+endif()
