@@ -2,7 +2,15 @@
 
 # GCC takes twice as long as Clang for them. The library that they use and the programs remain as the build's compiler
 # makes them.
-set(VALKEYXX_TEST_COMPILER "" CACHE STRING "A Clang that compiles tests and most examples in place of the build's compiler")
+set(VALKEYXX_TEST_COMPILER "" CACHE STRING
+  "A Clang that compiles tests and most examples in place of the build's compiler; `any` takes a supported one")
+if(VALKEYXX_TEST_COMPILER STREQUAL "any")
+  include(${CMAKE_CURRENT_LIST_DIR}/find_clang.cmake)
+  if(VALKEYXX_BUILD_TESTS AND NOT VALKEYXX_CLANG)
+    message(FATAL_ERROR "The tests need Clang 16 or newer: run scripts/setup/setup.sh test, or set VALKEYXX_CLANG")
+  endif()
+  set(VALKEYXX_TEST_COMPILER ${VALKEYXX_CLANG})
+endif()
 # With Clang, a third of the time for a test goes into headers that all tests include. GCC gains next to nothing.
 option(VALKEYXX_PRECOMPILED_HEADERS "Read the common headers of tests and examples once; for Clang" OFF)
 

@@ -81,7 +81,7 @@ target_compile_options(valkeyxx_coming_from PRIVATE -O0)
 valkeyxx_warnings(valkeyxx_coming_from)
 
 # Every header is the first and only include of a file of its own. Clang, since GCC would take twice as long.
-find_program(VALKEYXX_CLANG NAMES clang++-16 clang++ DOC "What compiles each header alone")
+include(${PROJECT_SOURCE_DIR}/cmake/find_clang.cmake)
 if(VALKEYXX_CLANG)
   set(clang ${VALKEYXX_CLANG} -std=c++20 -fno-crash-diagnostics
     $<TARGET_PROPERTY:valkeyxx_coming_from,COMPILE_OPTIONS> -Wno-unknown-warning-option)
