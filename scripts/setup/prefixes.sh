@@ -41,3 +41,15 @@ find_compiler() {
     done
     return 1
 }
+
+# Prints the Clang for tests. cmake/find_clang.cmake chooses the same one.
+find_clang() {
+    local name
+    for name in clang++ clang++-{16..40}; do
+        if command -v "$name" >/dev/null && [[ $(compiler_kind "$name") == clang ]]; then
+            echo "$name"
+            return 0
+        fi
+    done
+    return 1
+}

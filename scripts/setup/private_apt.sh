@@ -1,17 +1,22 @@
 # apt for other releases and architectures of Debian, apart from the system's; sourced.
 # shellcheck shell=bash
 
+# Prints the release of Debian that apt uses, and the address of its mirror. apt must have its lists.
+debian_mirror() {
+    # shellcheck disable=SC2016  # apt's variables, not the shell's
+    apt-get indextargets --format '$(LABEL)|$(CODENAME)|$(REPO_URI)' 'Created-By: Packages' |
+        awk -F '|' '$1 == "Debian" && $2 !~ /-/ && !found {print $2, $3; found = 1} END {exit !found}' ||
+        { echo "apt knows no mirror of Debian" >&2 && return 1; }
+}
+
 # private_apt FOLDER RELEASE [deb|deb-src] [ARCHITECTURE]: from now on, apt keeps its lists and its cache in the folder,
 # and takes nothing for installed. It uses the mirror of this machine. Call `apt-get update` next.
 private_apt() {
-    local apt=$1 uri
+    local apt=$1 mirror
     mkdir -p "$apt"/{etc/apt.conf.d,etc/preferences.d,lists/partial,cache/archives/partial}
     touch "$apt/status"
-    # shellcheck disable=SC2016  # apt's variables, not the shell's
-    uri=$(apt-get indextargets --format '$(RELEASE) $(REPO_URI)' 'Created-By: Packages' |
-        awk '$1 ~ /^(bookworm|stable|oldstable)$/ {print $2; exit}')
-    [[ -n $uri ]] || { echo "apt knows no mirror of bookworm" >&2 && return 1; }
-    printf 'Types: %s\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${3:-deb}" "$uri" "$2" \
+    mirror=$(debian_mirror) || return 1
+    printf 'Types: %s\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${3:-deb}" "${mirror#* }" "$2" \
         /usr/share/keyrings/debian-archive-keyring.gpg >"$apt/next.sources"
     cat >"$apt/apt.conf" <<END
 Dir::Etc "$apt/etc";

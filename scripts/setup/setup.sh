@@ -1,25 +1,28 @@
 #!/usr/bin/env bash
-# Looks for what a profile needs, and says nothing if all is there. On Debian 12 it installs what is missing. Elsewhere
-# it names the packages for apt, dnf, apk or Homebrew, and fails. It works with bash 3.2, which macOS has.
+# Looks for what a profile needs, and says nothing if all is there. With apt it installs what is missing. Elsewhere
+# it names the packages for dnf, apk or Homebrew, and fails. It works with bash 3.2, which macOS has.
 #
-#   scripts/setup/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms|hosts ...
+#   scripts/setup/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms|hosts|systems ...
 #   scripts/setup/setup.sh --check demo ...        only looks: exit code 0 if nothing is missing
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 umask 022  # apt reads its sources as another user
 # shellcheck source=prefixes.sh
 . scripts/setup/prefixes.sh
+# shellcheck source=private_apt.sh
+. scripts/setup/private_apt.sh
 use_prefixes
 
-# Profiles; the package of Debian 12, dnf, apk and Homebrew (-: none is known); and what fulfils the need wherever it
+# Profiles; the package of apt, dnf, apk and Homebrew (-: none is known); and what fulfils the need wherever it
 # came from: a command, a header, one of some files below a prefix, or a version. A profile with ? can do without it.
+# Where the usual package of apt is too old, choose_for_apt takes another one.
 needs='
 demo                     g++                    gcc-c++          g++           llvm          compiler any
 demo?,package,test,bench g++                    gcc-c++          g++           gcc           command  g++
 demo,package             cmake                  cmake            cmake         cmake         cmake    3.25
 demo,package             ninja-build            ninja-build      samurai       ninja         command  ninja
 demo?,test,bench,fuzz    lld                    lld              lld           lld           command  ld.lld
-demo,package             libboost1.81-dev       boost-devel      boost-dev     boost         header   boost/url.hpp
+demo,package             libboost-dev           boost-devel      boost-dev     boost         header   boost/url.hpp
 demo,package             libssl-dev             openssl-devel    openssl-dev   openssl@3     header   openssl/provider.h
 demo,package             libcli11-dev           cli11-devel      cli11-dev     cli11         header   CLI/CLI.hpp
 demo?,package            libedit-dev            libedit-devel    libedit-dev   libedit       header   histedit.h
@@ -33,13 +36,14 @@ test,bench               openssl                openssl          openssl       o
 test                     libgtest-dev           gtest-devel      gtest-dev     googletest    header   gtest/gtest.h
 test                     libzstd-dev            libzstd-devel    zstd-dev      zstd          header   zstd.h
 test                     libgmock-dev           gmock-devel      gtest-dev     googletest    header   gmock/gmock.h
-test,fuzz,compilers      clang-16               clang16          clang16       -             command  clang++-16
-test,compilers           libc++-16-dev          libcxx-devel     libc++-dev    llvm          file     lib/llvm-*/include/c++/v1/version opt/llvm/include/c++/v1/version include/c++/v1/version
-test,compilers           libc++abi-16-dev       libcxxabi-devel  libc++-dev    llvm          file     lib/llvm-*/lib/libc++abi.* opt/llvm/lib/*/libc++abi.* lib64/libc++abi.* lib/libc++abi.*
+test,compilers           clang                  clang            clang         llvm          clang    any
+check,fuzz,hosts         clang-16               clang16          clang16       -             command  clang++-16
+test,compilers           libc++-dev             libcxx-devel     libc++-dev    llvm          file     lib/llvm-*/include/c++/v1/version opt/llvm/include/c++/v1/version include/c++/v1/version
+test,compilers           libc++abi-dev          libcxxabi-devel  libc++-dev    llvm          file     lib/llvm-*/lib/libc++abi.* opt/llvm/lib/*/libc++abi.* lib64/libc++abi.* lib/libc++abi.*
 compilers                clang-19               clang19          clang19       -             command  clang++-19
 check,fuzz,hosts         libclang-rt-16-dev     -                -             -             file     lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
 fuzz                     llvm                   llvm             llvm          llvm          command  llvm-symbolizer
-check,quick              clang-format-16        -                -             -             command  clang-format-16
+check,quick?             clang-format-16        -                -             -             command  clang-format-16
 check                    clang-tidy-22          -                -             -             command  clang-tidy-22
 check                    python3-clang-16       -                -             -             file     lib/python3/dist-packages/clang/cindex.py
 check                    shellcheck             ShellCheck       shellcheck    shellcheck    command  shellcheck
@@ -67,6 +71,8 @@ platforms                wine64-preloader       wine             wine          -
 platforms                wine                   wine             wine          -             command  wine
 platforms                llvm                   llvm             llvm          llvm          command  llvm-ar
 platforms                g++-11                 -                -             gcc@11        command  g++-11
+systems                  debootstrap            debootstrap      debootstrap   -             command  debootstrap
+systems                  iproute2               iproute          iproute2      -             command  ip
 '
 
 # any_file PATTERN...: one of them exists below a prefix.
@@ -115,6 +121,7 @@ is_fulfilled() {
     case $1 in
         command) command -v "$2" >/dev/null ;;
         compiler) find_compiler >/dev/null ;;
+        clang) find_clang >/dev/null ;;
         cmake) cmake_is_there "$2" ;;
         header) header_is_there "$2" ;;
         file) read -ra patterns <<<"$2" && any_file "${patterns[@]}" ;;
@@ -137,13 +144,75 @@ packages() {
         tr , ' '
 }
 
+# new_enough PACKAGE MAJOR.MINOR: prints how to ask apt for that version or a newer one, and fails if it has none.
+new_enough() {
+    # shellcheck disable=SC2016  # awk's variables, not the shell's
+    local versions='$1 == "Package:" {is_it = $2 == name} is_it && $1 == "Version:" {
+        version = $2; sub(/^[0-9]+:/, "", version); split(version, has, /[^0-9]/); split(least, needs, /[.]/)
+        if (has[1] * 1000 + has[2] >= needs[1] * 1000 + needs[2] && found == "") found = $2
+    } END {print found}' version
+    grep -qxF -- "$1" <<<"$known" || return 1
+    version=$(apt-cache show --no-all-versions "$1" | awk -v name="$1" -v least="$2" "$versions")
+    [[ -z $version ]] || { echo "$1" && return 0; }
+    # apt takes a backport in place of an older package only if it is told the version.
+    version=$(apt-cache show "$1" | awk -v name="$1" -v least="$2" "$versions")
+    [[ -n $version ]] && echo "$1=$version"
+}
+
+# first_known PACKAGE...: prints the first one that apt has, and fails if it has none.
+first_known() {
+    local name
+    for name in "$@"; do
+        ! grep -qxF -- "$name" <<<"$known" || { echo "$name" && return 0; }
+    done
+    return 1
+}
+
+# What follows "clang" and "libc++" in the names of packages, such as -16: that of the Clang that is installed, or else
+# nothing if the usual one is new enough, or else that of the oldest that is.
+clang_suffix() {
+    local name version
+    if name=$(find_clang) && version=$("$name" -dumpversion) && name=$(first_known "clang-${version%%.*}"); then
+        echo "${name#clang}"
+    elif [[ $(new_enough clang 16.0) != clang ]]; then
+        name=$(first_known clang-{16..40}) && echo "${name#clang}"
+    fi
+}
+
+# apt_package NAME: prints what to ask apt for in place of this name of the table, and fails if it has nothing suitable.
+apt_package() {
+    local suffix
+    case $1 in
+        cmake) new_enough "$1" 3.25 ;;
+        valkey-tools) new_enough "$1" 8.0 ;;
+        libboost-dev) new_enough "$1" 1.81 || first_known libboost1.{81..120}-dev ;;
+        clang) suffix=$(clang_suffix) && first_known "clang$suffix" ;;
+        libc++-dev | libc++abi-dev) suffix=$(clang_suffix) && first_known "${1%-dev}$suffix-dev" ;;
+        *) first_known "$1" ;;
+    esac
+}
+
+# choose_for_apt NAMES: sets `offered` to what to ask apt for, and `not_offered` to the names that it has nothing for.
+choose_for_apt() {
+    local name package
+    known=$(apt-cache pkgnames) offered='' not_offered=''
+    for name in $1; do
+        if package=$(apt_package "$name"); then
+            offered=${offered:+$offered }$package
+        else
+            not_offered=${not_offered:+$not_offered }$name
+        fi
+    done
+}
+
 # What the name of a package does not tell.
 print_hints() {
     local debian
     debian=" $(packages 1 "$missing") "
     [[ $debian != *" g++ "* ]] || echo "The compiler must be GCC 11, Clang 16 or newer. CXX may name it."
+    [[ $debian != *" clang "* ]] || echo "The tests need Clang 16 or newer, as clang++ or clang++-N."
     [[ $debian != *" cmake "* ]] || echo "CMake must be version 3.25 or newer."
-    [[ $debian != *" libboost1.81-dev "* ]] ||
+    [[ $debian != *" libboost-dev "* ]] ||
         echo "Boost must be version 1.81 or newer. If the package is older, unpack a release and set BOOST_ROOT to it."
     [[ $debian != *" libssl-dev "* ]] || echo "OpenSSL must be version 3.0 or newer. OPENSSL_ROOT_DIR may name it."
     [[ $debian != *" valkey-tools "* ]] ||
@@ -151,7 +220,7 @@ print_hints() {
 }
 
 print_packages() {
-    local column=1 install='' names unknown
+    local column=1 install='' names unknown=''
     if command -v apt-get >/dev/null; then
         install='apt-get install'
     elif command -v dnf >/dev/null; then
@@ -162,10 +231,15 @@ print_packages() {
         column=4 install='brew install'
     fi
     names=$(packages "$column" "$missing")
-    [[ -z $install || $codename == bookworm ]] || names=${names/libboost1.81-dev/libboost-dev}
-    [[ -z $names ]] || echo "    ${install:-what Debian 12 calls} $names"
-    unknown=$(packages 1 "$(awk -v column="$column" '$column == "-"' <<<"$missing")")
-    [[ -z $unknown ]] || echo "    from another source, what Debian 12 calls $unknown"
+    if [[ $install == apt-get* ]]; then
+        choose_for_apt "$names"
+        # Before its first update, apt cannot tell what it offers.
+        [[ -z $(apt-get indextargets) ]] || names=$offered unknown=$not_offered
+    else
+        unknown=$(packages 1 "$(awk -v column="$column" '$column == "-"' <<<"$missing")")
+    fi
+    [[ -z $names ]] || echo "    ${install:-what Debian calls} $names"
+    [[ -z $unknown ]] || echo "    from another source, what Debian calls $unknown"
 }
 
 # Ends the script, which is no failure if the profiles can do without all that is missing.
@@ -183,29 +257,47 @@ may_become_root() {
     ((EUID == 0)) || { command -v sudo >/dev/null && { sudo -n true 2>/dev/null || { [[ -t 0 ]] && sudo -v; }; }; }
 }
 
-# Adds bookworm-backports from the mirror the machine already uses. It ranks below the release itself, so that only what
-# the release lacks (Valkey) comes from it.
+# Some of a machine's sources may be out of reach; whether what we need can be had, the lists will tell.
+update_lists() { as_root apt-get update -q -o Acquire::Retries=1 -o Acquire::http::Timeout=20 || true; }
+
+# Adds the backports of this release of Debian from the mirror the machine already uses, and fails if there is nothing to
+# add. They rank below the release itself, so that only what the release lacks comes from them.
 add_backports() {
-    local name=bookworm-backports key=/usr/share/keyrings/debian-archive-keyring.gpg targets uri
-    # shellcheck disable=SC2016  # apt's variables, not the shell's
-    targets=$(apt-get indextargets --format '$(RELEASE) $(REPO_URI)' 'Created-By: Packages') || return 1
-    ! grep -q "^$name " <<<"$targets" || return 0
-    uri=$(awk '$1 ~ /^(bookworm|stable|oldstable)$/ {print $2; exit}' <<<"$targets")
-    [[ -n $uri ]] || { echo "apt knows no mirror of bookworm" && return 1; }
-    added=$system_root/etc/apt/sources.list.d/$name.sources
-    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "$uri" "$name" "$key" |
+    local key=/usr/share/keyrings/debian-archive-keyring.gpg mirror name file
+    mirror=$(debian_mirror) || return 1
+    name=${mirror%% *}-backports
+    file=$system_root/etc/apt/sources.list.d/$name.sources
+    # shellcheck disable=SC2016  # apt's variable, not the shell's
+    [[ ! -e $file && $(apt-get indextargets --format ' $(CODENAME) ') != *" $name "* ]] || return 1
+    added=$file
+    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${mirror#* }" "$name" "$key" |
         as_root tee "$added"
 }
 
-install_packages() {
-    case " $* " in
-        *" valkey-tools "* | *" opentelemetry-cpp-dev "*) add_backports || return 1 ;;
+remove_backports() {
+    [[ -z $added ]] || as_root rm -f "$added"
+    added=
+}
+
+# find_packages NAMES: as choose_for_apt, with new lists, and with backports if only they have Valkey or OpenTelemetry.
+find_packages() {
+    local before
+    update_lists
+    choose_for_apt "$1"
+    before=$offered
+    case " $not_offered " in
+        *" valkey-tools "* | *" opentelemetry-cpp-dev "*) add_backports || return 0 ;;
+        *) return 0 ;;
     esac
-    # Some of a machine's other sources may be out of reach; whether what we need can be had, the install will tell.
-    as_root apt-get update -q -o Acquire::Retries=1 -o Acquire::http::Timeout=20 || true
+    update_lists
+    choose_for_apt "$1"
+    [[ $offered != "$before" ]] || remove_backports  # the release has none, or they do not help
+}
+
+install_packages() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends \
         -o DPkg::Lock::Timeout=120 "$@" && return 0
-    [[ -z $added ]] || as_root rm -f "$added"
+    remove_backports
     return 1
 }
 
@@ -221,16 +313,19 @@ fi
 missing=$(unmet_needs '[?]?')
 [[ -n $missing ]] || exit 0
 
-codename=$(sed -n 's/^VERSION_CODENAME=//p' "$system_root/etc/os-release" 2>/dev/null | tr -d '"') || codename=
-{ command -v apt-get >/dev/null && [[ $codename == bookworm ]]; } || give_up "this is not Debian 12"
+command -v apt-get >/dev/null || give_up "this system has no apt"
 may_become_root || give_up "there are no root rights here and sudo gives none"
 
 log=build/logs/setup.log
 added=  # the source of packages this run has added
 mkdir -p build/logs
-read -ra wanted <<<"$(packages 1 "$missing")"
-echo "setup: installing ${wanted[*]}"
-install_packages "${wanted[@]}" >"$log" 2>&1 </dev/null || give_up "apt-get could not (see $log)"
-hash -r
+find_packages "$(packages 1 "$missing")" >"$log" 2>&1 </dev/null
+if [[ -n $offered ]]; then
+    read -ra wanted <<<"$offered"
+    echo "setup: installing $offered"
+    install_packages "${wanted[@]}" >>"$log" 2>&1 </dev/null || give_up "apt-get could not (see $log)"
+    hash -r
+fi
+[[ -z $not_offered ]] || give_up "apt does not offer them in a version that is new enough (see $log)"
 [[ -z $(unmet_needs '') ]] || give_up "apt-get installed them and they still are not found (see $log)"
 echo "setup: done in $SECONDS s"

@@ -16,6 +16,17 @@ SCRIPTS = pathlib.Path(__file__).resolve().parents[1]
 REAL_TOOLS = ("awk", "cat", "dirname", "env", "getconf", "grep", "mkdir", "rm", "sed", "tee", "tr")
 HEADERS = ("boost/url.hpp", "openssl/provider.h", "CLI/CLI.hpp", "nlohmann/json.hpp")
 GCC_12 = "echo __clang_major__ 12"
+# Each file in the folder `suites` has a package and its version on each line. The first one of a name is apt's choice.
+APT_CACHE = """cat "$VALKEYXX_SYSTEM_ROOT"/suites/* | awk -v words="$*" '
+    words == "pkgnames" {print $1}
+    words == "show " $1 || (words == "show --no-all-versions " $1 && !seen++) {
+        print "Package: " $1; print "Version: " $2}'"""
+EVERYWHERE = ("g++ 4:12, cmake 3.25.1-1, ninja-build 1, lld 1, libssl-dev 3, libcli11-dev 2, libedit-dev 3, "
+              "nlohmann-json3-dev 3, clang-19 1:19.1, libc++-19-dev 1:19.1, libc++abi-19-dev 1:19.1, libc++-dev 1, "
+              "libc++abi-dev 1, ")
+OLD = (EVERYWHERE + "libboost-dev 1.74.0.3, libboost1.74-dev 1.74, libboost1.81-dev 1.81, libboost1.83-dev 1.83, "
+       "clang 1:14.0-55, clang-15 1:15, clang-16 1:16, libc++-16-dev 1:16, libc++abi-16-dev 1:16")
+NEW = EVERYWHERE + "libboost-dev 1.83.0.2+b2, libboost1.88-dev 1.88, clang 1:19.0-63, clang-17 1:17, valkey-tools 8.1.1"
 
 
 class Machine(unittest.TestCase):
@@ -24,12 +35,13 @@ class Machine(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.root = pathlib.Path(folder.name)
         self.calls = self.write("calls", "")
+        self.sources = self.root / "etc/apt/sources.list.d/any-backports.sources"
         self.bin = self.root / "usr/bin"
         self.bin.mkdir(parents=True)
         (self.bin / "bash").symlink_to(os.environ.get("TEST_BASH") or str(shutil.which("bash")))
         for name in REAL_TOOLS:
             (self.bin / name).symlink_to(str(shutil.which(name)))
-        for name in ("setup/setup.sh", "setup/prefixes.sh", "steps.sh", "test/demo.sh"):
+        for name in ("setup/setup.sh", "setup/prefixes.sh", "setup/private_apt.sh", "steps.sh", "test/demo.sh"):
             shutil.copy(SCRIPTS / name, self.write(f"project/scripts/{name}"))
 
     def write(self, name: str, text: str = "") -> pathlib.Path:
@@ -48,10 +60,25 @@ class Machine(unittest.TestCase):
         for header in HEADERS:
             self.write(f"{prefix}/include/{header}")
 
-    def be_debian_12(self, install: str) -> None:
-        self.write("etc/os-release", "VERSION_CODENAME=bookworm\n")
+    def have_apt(self, release: str, backports: str = "", install: str = ":", label: str = "Debian") -> None:
+        """It offers the backports once their source is added and the lists are updated."""
+        self.write("suites/1", release.replace(", ", "\n") + "\n")
+        self.write("backports", backports)
+        self.sources.parent.mkdir(parents=True, exist_ok=True)
         self.mock("sudo", '[ "$1" = -n ] || exec "$@"')
-        self.mock("apt-get", f'[ "$1" != install ] || {{ {install}; }}')
+        self.mock("apt-cache", APT_CACHE)
+        self.mock("apt-get", f"""case $1 in
+            indextargets) printf '%s\\n' '{label}|any-updates|file:/updates' '{label}|any|file:/mirror' ;;
+            update) [ ! -f {self.sources} ] || cat {self.root}/backports >{self.root}/suites/2 ;;
+            install) {install} ;;
+            esac""")
+
+    def installed_for(self, profile: str) -> str:
+        """What apt is asked for, with a blank at each end. Since it installs nothing, the script then gives up."""
+        self.calls.write_text("")
+        self.refusal(profile)
+        line, = (line for line in self.calls.read_text().splitlines() if line.startswith("apt-get install"))
+        return line.partition("Timeout=120")[2] + " "
 
     def run_script(self, name: str, *words: str, **variables: str) -> tuple[int, str]:
         done = subprocess.run([self.root / "project/scripts" / name, *words], text=True, timeout=60,
@@ -64,9 +91,8 @@ class Machine(unittest.TestCase):
         self.assertEqual(code, 1, said)
         return said
 
-    def test_each_package_manager_gets_its_own_names_and_is_not_run(self) -> None:
+    def test_each_other_package_manager_gets_its_own_names_and_is_not_run(self) -> None:
         for manager, line in (
-            ("apt-get", "apt-get install g++ cmake ninja-build libboost-dev libssl-dev libcli11-dev"),
             ("dnf", "dnf install gcc-c++ cmake ninja-build boost-devel openssl-devel cli11-devel json-devel valkey\n"),
             ("apk", "apk add g++ cmake samurai boost-dev openssl-dev cli11-dev nlohmann-json valkey valkey-cli\n"),
             ("brew", "brew install llvm cmake ninja boost openssl@3 cli11 nlohmann-json valkey\n"),
@@ -74,13 +100,13 @@ class Machine(unittest.TestCase):
             self.mock(manager)
             self.assertIn(line, self.refusal())
             (self.bin / manager).unlink()
-        self.assertIn("what Debian 12 calls g++ cmake ninja-build libboost1.81-dev", self.refusal())
+        self.assertIn("what Debian calls g++ cmake ninja-build libboost-dev", self.refusal())
         self.assertEqual(self.calls.read_text(), "")
 
     def test_what_has_no_package_is_named_too(self) -> None:
         self.mock("dnf")
         self.assertIn("dnf install qemu-user wine llvm\n"
-                      "    from another source, what Debian 12 calls g++-aarch64-linux-gnu",
+                      "    from another source, what Debian calls g++-aarch64-linux-gnu",
                       self.refusal("platforms"))
 
     def test_other_prefixes_and_other_names_of_the_compiler_meet_the_needs(self) -> None:
@@ -107,21 +133,59 @@ class Machine(unittest.TestCase):
             self.mock(name, script)
             self.assertIn(hint, self.refusal())
 
-    def test_debian_12_installs_what_is_missing_and_what_is_nice_to_have(self) -> None:
+    def test_apt_installs_what_is_missing_and_what_is_nice_to_have(self) -> None:
         self.meet_needs_of_demo()
         header = self.root / "usr/include/CLI/CLI.hpp"
         header.unlink()
-        self.be_debian_12(install=f": >{header}")
+        self.have_apt(NEW, install=f": >{header}")
         self.assertEqual(self.run_script("setup/setup.sh", "demo")[0], 0)
         self.assertRegex(self.calls.read_text(), "apt-get install .* lld libcli11-dev libedit-dev\n")
 
     def test_a_failed_installation_only_matters_for_what_is_needed(self) -> None:
         self.meet_needs_of_demo()
-        self.be_debian_12(install="exit 100")
+        self.have_apt(NEW, install="exit 100")
         self.assertEqual(self.run_script("setup/setup.sh", "demo")[0], 0)
         (self.bin / "ninja").unlink()
         self.assertIn("apt-get could not (see build/logs/setup.log):\n    apt-get install ninja-build\n",
                       self.refusal())
+
+    def test_the_usual_packages_are_taken_if_they_are_new_enough(self) -> None:
+        self.have_apt(NEW, backports="valkey-tools 9.0")
+        self.assertRegex(self.installed_for("demo"), " libboost-dev .* valkey-tools $")
+        self.assertIn(" clang libc++-dev libc++abi-dev ", self.installed_for("test"))
+        self.assertFalse(self.sources.exists())
+
+    def test_otherwise_the_oldest_that_are(self) -> None:
+        self.have_apt(OLD)
+        self.assertIn(" libboost1.81-dev ", self.installed_for("demo"))
+        self.assertIn(" clang-16 libc++-16-dev libc++abi-16-dev ", self.installed_for("test"))
+
+    def test_a_supported_clang_is_kept_and_gets_its_own_libcxx(self) -> None:
+        self.have_apt(OLD)
+        self.mock("clang++", "echo 14 4")
+        self.mock("clang++-19", '[ "$1" = -dumpversion ] && echo 19.1.7 || echo 19 4')
+        self.assertEqual(self.installed_for("test"), " g++ lld libc++-19-dev libc++abi-19-dev ")
+
+    def test_backports_come_from_the_same_mirror_if_only_they_have_a_new_valkey(self) -> None:
+        for release in (OLD, OLD + ", valkey-tools 7.2.5"):
+            self.have_apt(release, backports="valkey-tools 8.0.1")
+            self.assertRegex(self.installed_for("playground"),
+                             " valkey-tools $" if release == OLD else " valkey-tools=8.0.1 $")
+            self.assertIn("URIs: file:/mirror\nSuites: any-backports\n", self.sources.read_text())
+            self.sources.unlink()
+            (self.root / "suites/2").unlink()
+
+    def test_backports_that_do_not_help_are_not_left_behind(self) -> None:
+        for changes in ({}, {"backports": "valkey-tools 8.0.1", "label": "Other"},
+                        {"backports": "valkey-tools 8.0.1", "install": "exit 100"}):
+            self.have_apt(OLD, **changes)
+            self.assertIn("Valkey must be version 8", self.refusal("playground"))
+            self.assertFalse(self.sources.exists())
+
+    def test_what_apt_does_not_offer_only_matters_if_it_is_needed(self) -> None:
+        self.have_apt(NEW)
+        self.assertEqual(self.run_script("setup/setup.sh", "quick"), (0, ""))
+        self.assertRegex(self.refusal("check"), "apt does not offer .*\n.* what Debian calls .* clang-format-16 ")
 
     def test_the_demo_needs_neither_gcc_nor_lld_nor_nproc(self) -> None:
         self.meet_needs_of_demo(compiler="clang++")

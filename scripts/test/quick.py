@@ -13,6 +13,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 
@@ -68,7 +69,9 @@ def check(build: pathlib.Path) -> None:
 def main(since: str | None) -> None:
     changed = changed_files(since)
     cxx = [file for file in changed if file.endswith((".cpp", ".hpp"))]
-    if cxx:
+    if cxx and not shutil.which("clang-format-16"):
+        print("SKIPPED: the format (clang-format-16 is not installed, and other versions format differently)")
+    elif cxx:
         run("clang-format-16", "--dry-run", "-Werror", *cxx)
     run("cmake", "--preset", "release", "-DVALKEYXX_BUILD_TESTS=ON")
     chosen = quick_choice.concerned_by(changed, entries_of(BUILD))
