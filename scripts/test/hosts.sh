@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Builds and runs all of tests/hosts: programs with their own Asio, macros, checkers or flags.
 #
-#   scripts/test/hosts.sh [PREFIX]     PREFIX/include has another version of Boost; by default that of `make boost`
+#   scripts/test/hosts.sh [PREFIX]     PREFIX/include has another version of Boost; by default that of `systems.sh newest`
 set -euo pipefail
 prefix=${1:+$(realpath "$1")}
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
 
-[[ -n $prefix || ! -d build/boost-headers ]] || prefix=$PWD/build/boost-headers
+newest=${XDG_CACHE_HOME:-$HOME/.cache}/valkeyxx/systems/newest/libraries
+[[ -n $prefix || ! -d $newest ]] || prefix=$newest
 set_up demo test hosts
 configure release
 compile release build --target valkeyxx valkeyxx_shared valkeyxx_testing
