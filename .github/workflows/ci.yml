@@ -1,5 +1,6 @@
-# GitHub Actions: `.ci/run` for each change, and `make long` once a week. All checks are in those two, and they install
-# what they need. Only actionlint has checked this file; it has not run on GitHub.
+# GitHub Actions: `.ci/run`, `make demo` and `make test` for each change, and `make long` once a week. They install what
+# they need. `.ci/run` and `make long` need Clang 16 and its linters, which of these systems only Debian 12 has.
+# Only actionlint has checked this file; it has not run on GitHub.
 name: CI
 
 on:
@@ -43,6 +44,32 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: logs-of-check
+          path: build/logs
+
+  current:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        # Testing changes by itself, so it runs once a week, and cannot fail a change.
+        release: ${{ fromJSON(github.event_name == 'schedule' && '["13", "testing"]' || '["13"]') }}
+    container:
+      image: debian:${{ matrix.release }}
+      options: --privileged --init
+    steps:
+      - name: Install what the checkout needs
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git make
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+      - run: make demo
+      - run: make test
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-of-debian-${{ matrix.release }}
           path: build/logs
 
   long:
