@@ -266,8 +266,9 @@ result<std::unique_ptr<tls_layer>> tls_context::begin(int fd, const endpoint& no
     bool named = numeric || SSL_set_tlsext_host_name(session.get(), name.c_str()) == 1;
     if (options_.verify == tls_verify::full) {
         SSL_set_hostflags(session.get(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);  // RFC 9525, section 6.3
-        named = named && (numeric ? X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session.get()), name.c_str()) == 1
-                                  : SSL_set1_host(session.get(), name.c_str()) == 1);
+        X509_VERIFY_PARAM* const expected = SSL_get0_param(session.get());
+        named = named && (numeric ? X509_VERIFY_PARAM_set1_ip_asc(expected, name.c_str()) == 1
+                                  : X509_VERIFY_PARAM_set1_host(expected, name.c_str(), 0) == 1);
     }
     if (!named) return error{errc::cannot_connect, "\"" + name + "\" is not a valid server name: " + last_reason()};
     layer->name_ = std::move(name);
