@@ -62,7 +62,7 @@ valkeyxx_part(discovery client/discovery secrets)
 valkeyxx_part(setup     config topology)
 
 valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery valkeyxx_part_patterns)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery
+valkeyxx_unoptimized_for_tests(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery
   valkeyxx_part_patterns)
 # These have random tests, which the thread sanitizer does not run.
 valkeyxx_unoptimized_with_thread_sanitizer(valkeyxx_part_logic valkeyxx_part_setup)

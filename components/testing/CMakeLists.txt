@@ -26,8 +26,7 @@ valkeyxx_warnings(valkeyxx_testing)
 valkeyxx_annotate_atomics(valkeyxx_testing)
 target_include_directories(valkeyxx_testing PRIVATE ${PROJECT_BINARY_DIR}/modules/base)  # only for that
 target_compile_options(valkeyxx_testing PRIVATE -ffunction-sections)
-valkeyxx_optimized_little(valkeyxx_testing)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_testing)
+valkeyxx_unoptimized_for_tests(valkeyxx_testing)
 
 # The same with the headers that are not installed.
 add_library(valkeyxx_testing_internals INTERFACE)

@@ -6,7 +6,7 @@ target_include_directories(valkeyxx_chaos PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 set_target_properties(valkeyxx_chaos PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 16)
 valkeyxx_warnings(valkeyxx_chaos)
 target_compile_options(valkeyxx_chaos PRIVATE $<$<CONFIG:Release>:-O1>)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_chaos)
+valkeyxx_unoptimized_for_tests(valkeyxx_chaos)
 
 add_test(NAME chaos.portion COMMAND valkeyxx_chaos --seconds 15)
 set_tests_properties(chaos.portion PROPERTIES LABELS chaos TIMEOUT 300 COST 40)

@@ -7,4 +7,4 @@ target_link_libraries(valkeyxx_fixtures PUBLIC valkeyxx_testing_internals PRIVAT
 set_target_properties(valkeyxx_fixtures PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 32)
 valkeyxx_warnings(valkeyxx_fixtures)
 target_compile_options(valkeyxx_fixtures PRIVATE $<$<CONFIG:Release>:-O1>)  # they wait for servers
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_fixtures)
+valkeyxx_unoptimized_for_tests(valkeyxx_fixtures)
