@@ -127,12 +127,14 @@ seconds_since() {
     awk -v from="${1/,/.}" -v to="${now/,/.}" 'BEGIN {printf "%.1f", to - from}'
 }
 
-# The C++ files of the project, new ones included, deleted ones left out.
-cxx_sources() {
-    git ls-files --cached --others --exclude-standard '*.cpp' '*.hpp' | while read -r file; do
+# existing_files PATH...: the files of the project there, new ones included, deleted ones left out.
+existing_files() {
+    git ls-files --cached --others --exclude-standard -- "$@" | while read -r file; do
         [[ ! -f $file ]] || echo "$file"
     done
 }
+
+cxx_sources() { existing_files '*.cpp' '*.hpp'; }
 
 # is_wanted NAME [BEGINNING...]: whether the name has one of these beginnings, or none is given.
 is_wanted() {

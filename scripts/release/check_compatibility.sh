@@ -30,7 +30,7 @@ elif [[ -n $missing && -n ${CI-} ]]; then
     echo "$missing, since it is shallow: let CI fetch the whole history" >&2 && exit 1
 fi
 
-[[ -x $built/bin/valkeyxx ]] || { echo "there is no $built/bin/valkeyxx: run make test first" >&2 && exit 1; }
+[[ -x $built/bin/valkeyxx ]] || { echo "there is no $built/bin/valkeyxx: run make check, or build the preset release" >&2 && exit 1; }
 
 echo "--- options, exit codes, JSON fields, metrics, defaults"
 tests/compatibility/program/interface.py check "$built/bin/valkeyxx" docs/reference/options.md "$releases"/*/program.json

@@ -118,8 +118,8 @@ CONCERNS = [
     (r"scripts/(setup/|test/demo)", "structure.setup_works"),
     (r"scripts/test/quick", "structure.quick_*"),
 ]
-# Only `make opentelemetry` adds it to the build.
-OPTIONAL = {"integration.opentelemetry_test"}
+# Only `make opentelemetry` adds the first to the build. CI has the simulation in the build of `make test`.
+OPTIONAL = {"integration.opentelemetry_test", "simulation.*", "simulation.dialogues"}
 # The targets that tests need although they are not their programs.
 NEEDS = {
     "packaging.consumer": "valkeyxx valkeyxx_shared valkeyxx_testing",

@@ -61,6 +61,30 @@ class Remarks(unittest.TestCase):
         self.write("build/release/bin/integration_cluster")
         self.expect_remarks("step scaling scripts/test/scaling.sh", 1)
 
+    def runs_of_subject(self, body="true"):
+        """How often a step about the folder `subject` has run, after one more attempt."""
+        self.said = self.lines_of(f"git init -q; try() {{ echo >>runs; {body}; }}; unless_unchanged it try subject")
+        return len((self.root / "runs").read_text())
+
+    def test_a_step_is_skipped_and_named_until_its_subject_changes(self):
+        self.write("subject/a")
+        self.assertEqual(self.runs_of_subject(), 1)
+        self.write("other/a")
+        self.assertEqual(self.runs_of_subject(), 1)
+        self.assertIn("SKIPPED: it, whose subject has not changed", self.said[-1])
+        self.write("subject/a", "changed")
+        self.assertEqual(self.runs_of_subject(), 2)
+        self.write("subject/new")
+        self.assertEqual(self.runs_of_subject(), 3)
+
+    def test_a_step_that_has_failed_or_left_out_a_part_runs_again(self):
+        self.write("subject/a")
+        for runs in (1, 2):
+            self.assertEqual(self.runs_of_subject("use_newer_server"), runs)
+        self.assertRaises(AssertionError, self.runs_of_subject, "step it test -e mended")
+        self.write("mended")
+        self.assertEqual(self.runs_of_subject("step it test -e mended"), 4)
+
     def compatibility_step(self, git):
         self.write("bin/git", git)
         self.write("build/release/bin/valkeyxx")

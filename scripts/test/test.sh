@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# `make test`: the release build, with its unit and integration tests on the installed server, and the simulation of
-# a backlog. `make check` adds the other runs with random faults, and the tests of the examples, of the repository, of
-# packaging and of costs.
+# `make test`: a build with assertions, and in it the unit tests, the scenarios, some seeds of the simulation, and the main
+# tests on the installed server. `make check` adds the release build, and all other tests.
 set -euo pipefail
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
@@ -10,13 +9,12 @@ times=$logs/test-times.txt
 : >"$times"
 set_up demo test
 
-configure release
-compile release build --target valkeyxx_server_tests
+configure test
+compile test build --target valkeyxx_server_tests
 # These tests often wait for servers. The rest of the build uses the time.
-beside compile release rest --target valkeyxx_unit_tests valkeyxx_simulation
-tests "release: servers" ctest --test-dir build/release -L integration -LE examples -j "$((3 * jobs + 1))"
+beside compile test rest
+tests "test: servers" ctest --test-dir build/test -L integration -j "$((3 * jobs + 1))"
 join
-tests "release: unit" ctest --test-dir build/release -L unit -j "$((jobs + 1))"
-tests "release: backlog" ctest --test-dir build/release -R '^simulation\.backlog$'
+tests "test: others" ctest --test-dir build/test -L 'unit|short' -j "$((jobs + 1))"
 
 passed "all tests"

@@ -55,6 +55,22 @@ ctest_on_server() {
         ctest "${@:3}" "${reporting[@]}" "$1.xml" >"$1.log" 2>&1 </dev/null || true
 }
 
+# unless_unchanged NAME FUNCTION PATH...: runs the function, unless it has passed completely with the same files in these
+# paths. Its verdict is kept like those of scripts/check/verdicts.py.
+unless_unchanged() {
+    local folder=${VALKEYXX_VERDICTS-${XDG_CACHE_HOME:-$HOME/.cache}/valkeyxx/verdicts} subject remarks
+    subject=$({ echo "$1" && declare -f "$2" && existing_files "${@:3}" | xargs -rd '\n' sha256sum; } | sha256sum)
+    local verdict=$folder/${subject%% *}
+    if [[ -n $folder && -e $verdict ]]; then
+        touch "$verdict"  # the oldest are deleted
+        echo "SKIPPED: $1, whose subject has not changed (since it passed; VALKEYXX_VERDICTS= runs it)" | pass_on_remarks
+        return
+    fi
+    remarks=$(sed -n '/^SKIPPED: /p' "$times")
+    "$2"
+    [[ -z $folder || $(sed -n '/^SKIPPED: /p' "$times") != "$remarks" ]] || { mkdir -p "$folder" && touch "$verdict"; }
+}
+
 # passed WHAT: the last lines of a run. The closing line names what was skipped or repeated.
 passed() {
     local remarks

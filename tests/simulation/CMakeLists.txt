@@ -76,16 +76,17 @@ add_test(NAME simulation.scenarios COMMAND valkeyxx_scenarios --gtest_brief=1)
 set_tests_properties(simulation.scenarios PROPERTIES LABELS simulation TIMEOUT 600)
 
 # Each takes some fifteen seconds of one core; a build with sanitizers is more than thirty times slower.
-add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:$<CONFIG:Release>,6000,300>)
-add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:$<CONFIG:Release>,1200,100>)
+set(fast $<OR:$<CONFIG:Release>,$<BOOL:${VALKEYXX_ONLY_FOR_TESTS}>>)
+add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:${fast},6000,300>)
+add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:${fast},1200,100>)
 set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 # Only a connection that is held up delivers writes long after they have failed.
 add_test(NAME simulation.late_writes
-  COMMAND valkeyxx_simulation --laws --profile hold_up --runs $<IF:$<CONFIG:Release>,300,35>)
+  COMMAND valkeyxx_simulation --laws --profile hold_up --runs $<IF:${fast},300,35>)
 set_tests_properties(simulation.late_writes PROPERTIES LABELS simulation TIMEOUT 600)
-add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:$<CONFIG:Release>,1000,50>)
+add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:${fast},1000,50>)
 set_tests_properties(simulation.store PROPERTIES LABELS simulation TIMEOUT 600)
-add_test(NAME simulation.backlog COMMAND valkeyxx_simulation --backlog --runs $<IF:$<CONFIG:Release>,150,10>)
+add_test(NAME simulation.backlog COMMAND valkeyxx_simulation --backlog --runs $<IF:${fast},150,10>)
 set_tests_properties(simulation.backlog PROPERTIES LABELS simulation TIMEOUT 600)
 # A store gets TRYAGAIN for a thousand writes to two keys, for seconds. They must not all ask again and again.
 add_test(NAME simulation.backlog_in_migration COMMAND valkeyxx_simulation --backlog --seed 910104502)
@@ -94,11 +95,11 @@ set_tests_properties(simulation.backlog_in_migration PROPERTIES LABELS simulatio
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)
   set_tests_properties(simulation.store_without_${setting} PROPERTIES LABELS simulation TIMEOUT 600
-    PASS_REGULAR_EXPRESSION "no order explains its replies" DISABLED $<NOT:$<CONFIG:Release>>)
+    PASS_REGULAR_EXPRESSION "no order explains its replies" DISABLED $<NOT:${fast}>)
 endforeach()
-add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:$<CONFIG:Release>,500,20>)
+add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:${fast},500,20>)
 set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT 600)
-add_test(NAME simulation.replicas COMMAND valkeyxx_simulation --replicas --runs $<IF:$<CONFIG:Release>,1500,50>)
+add_test(NAME simulation.replicas COMMAND valkeyxx_simulation --replicas --runs $<IF:${fast},1500,50>)
 set_tests_properties(simulation.replicas PROPERTIES LABELS simulation TIMEOUT 600)
 # The check finds a broken promise if the client is not told of it.
 add_test(NAME simulation.replicas_withheld COMMAND valkeyxx_simulation --replicas --withhold-promises --runs 50)
@@ -109,5 +110,11 @@ add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clien
 set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.dialogues COMMAND valkeyxx_simulation --dialogues)
 set_tests_properties(simulation.dialogues PROPERTIES LABELS simulation TIMEOUT 600)
-add_custom_target(simulate-nightly USES_TERMINAL
-  COMMAND valkeyxx_simulation --engine --runs 1000000)
+
+# What `make test` runs. Other seeds than above, since CI runs both.
+foreach(kind_and_runs "engine;600" "laws;150" "store;150" "backlog;20")
+  list(POP_FRONT kind_and_runs kind runs)
+  add_test(NAME simulation.few_${kind} COMMAND valkeyxx_simulation --${kind} --runs ${runs} --first-seed 100000)
+  set_tests_properties(simulation.few_${kind} PROPERTIES LABELS "simulation;short" TIMEOUT 600 DISABLED $<NOT:${fast}>)
+endforeach()
+set_property(TEST simulation.scenarios simulation.dialogues APPEND PROPERTY LABELS short)
