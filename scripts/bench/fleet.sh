@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # Simulates both fleets in all scenarios, checks their bounds, and draws docs/images/fleet*.svg, also if one is broken.
+#
+#   scripts/bench/fleet.sh [FOLDER]     draws into that folder
 set -euo pipefail
+pictures=${1:+$(realpath "$1")}
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
 
@@ -19,7 +22,7 @@ simulate() {
     build/release/bin/valkeyxx_simulation --fleet "$1" --csv "$counts" --jobs "$at_once" || code=$?
     ((code <= 1)) || exit "$code"
     ((code == 0)) || verdict=1
-    python3 -B scripts/bench/draw_fleet.py "$counts" "docs/images/$2"
+    python3 -B scripts/bench/draw_fleet.py "$counts" "${pictures:-docs/images}/$2"
 }
 simulate many-clients fleet.svg
 simulate large-cluster fleet-large-cluster.svg

@@ -69,9 +69,15 @@ def current_commit() -> str | None:
 
 def all_checks() -> Checks:
     platforms, servers = "scripts/test/platforms.sh", "scripts/servers/servers.sh"
-    targets = ("laws", "store", "backlog", "package", "fuzz", "failovers", "maintenance", "scaling", "networks",
-               "boost", "opentelemetry")
-    checks = {name: ["make", name] for name in targets}
+    systems = "scripts/test/systems.sh"
+    checks = {name: ["make", "simulate", f"ONLY={name}"] for name in ("engine", "laws", "store", "backlog")}
+    checks["fleet"] = ["make", "simulate", "ONLY=fleet", "ARGS=build"]
+    soaks = ("chaos", "failovers", "maintenance", "scaling", "networks", "patterns", "advice", "repeat")
+    checks |= {name: ["make", "soak", f"ONLY={name}"] for name in soaks}
+    targets = ("package", "fuzz", "mutations", "compilers", "hosts", "opentelemetry")
+    checks |= {name: ["make", name] for name in targets}
+    checks["unabridged"] = ["env", "VALKEYXX_VERDICTS=", "make", "check"]
+    checks |= {f"system-{name}": [systems, name] for name in ("debian-12", "debian-13", "debian-testing", "newest")}
     checks |= {f"long-{name}": ["scripts/test/long.sh", name] for name in ("asan", "tsan")}
     # CI has run the tests on the system's server.
     checks |= {f"server-{name}": [servers, name] for name in output_of(servers, "--list").split()
@@ -81,7 +87,7 @@ def all_checks() -> Checks:
 
 def exit_code_of(command: list[str], log: pathlib.Path) -> int:
     # Variables of make, such as ONLY or ROUNDS, would make a check do less.
-    left_out = ("MAKEFLAGS", "ONLY", "ROUNDS", "RUNS", "SECONDS", "SEED")
+    left_out = ("ARGS", "MAKEFLAGS", "ONLY", "ROUNDS", "RUNS", "SECONDS", "SEED")
     environment = {name: value for name, value in os.environ.items() if name not in left_out}
     with log.open("wb") as output, subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                                                     env=environment, preexec_fn=os.setpgrp) as process:

@@ -1,4 +1,4 @@
-# The client's side of `make networks`. It uses only the public interface.
+# The client's side of `make soak ONLY=networks`. It uses only the public interface.
 add_executable(valkeyxx_networks EXCLUDE_FROM_ALL main.cpp tour.cpp load.cpp)
 target_link_libraries(valkeyxx_networks PRIVATE valkeyxx)
 valkeyxx_warnings(valkeyxx_networks)

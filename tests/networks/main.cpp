@@ -1,4 +1,5 @@
-// The client's side of `make networks`; see README.md. Its exit code does not depend on the results that it prints.
+// The client's side of `make soak ONLY=networks`; see README.md. Its exit code does not depend on the results that it
+// prints.
 #include <algorithm>
 #include <exception>
 #include <iostream>

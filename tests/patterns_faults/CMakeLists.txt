@@ -7,7 +7,7 @@ valkeyxx_compiled_together(valkeyxx_patterns_faults 16)
 target_compile_options(valkeyxx_patterns_faults PRIVATE
   ${VALKEYXX_TEST_OPTIONS} $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 
-# Each kind of fault comes once. `make patterns` has all pairs.
+# Each kind of fault comes once. `make soak ONLY=patterns` has all pairs.
 set(patterns lock limiter consumer cache)
 set(deployments sentinel cluster cluster sentinel)
 foreach(pattern servers IN ZIP_LISTS patterns deployments)

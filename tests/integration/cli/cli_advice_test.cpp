@@ -1,4 +1,5 @@
-// A fault for each finding of doctor whose advice has commands. `make advice` runs all of them; otherwise a few run.
+// A fault for each finding of doctor whose advice has commands. `make soak ONLY=advice` runs all of them; otherwise a
+// few run.
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // A cluster grows from three shards to five and back, under commands, pipelines, BLPOP, reads from replicas and shard
-// channels. `make scaling` runs it at full size: VALKEYXX_SCALING=full.
+// channels. `make soak ONLY=scaling` runs it at full size: VALKEYXX_SCALING=full.
 #include <gtest/gtest.h>
 
 #include <algorithm>

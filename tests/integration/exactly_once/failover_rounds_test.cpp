@@ -1,5 +1,5 @@
 // The promise of the README on real servers: with its settings, the writes for each key are linearizable.
-// VALKEYXX_FAILOVER_ROUNDS sets the number of rounds, each with one fault; `make failovers` runs 20.
+// VALKEYXX_FAILOVER_ROUNDS sets the number of rounds, each with one fault; `make soak ONLY=failovers` runs 20.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -1,6 +1,6 @@
 // A rolling restart of all servers under load, in which each primary is handed over first, loses no write. In a
-// cluster, no call fails, and no write changes its order. It runs only in `make maintenance`: on a machine that is too
-// busy, replicas lag, and then sentinels do lose writes.
+// cluster, no call fails, and no write changes its order. It runs only in `make soak ONLY=maintenance`: on a machine
+// that is too busy, replicas lag, and then sentinels do lose writes.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -27,7 +27,7 @@ using namespace store_load;
 // The parameter: with `repeat=exactly_once`; otherwise with the default options.
 struct maintenance : ::testing::TestWithParam<bool> {
     void SetUp() override {
-        if (rounds == 0) GTEST_SKIP() << "needs VALKEYXX_MAINTENANCE_ROUNDS, which `make maintenance` sets";
+        if (rounds == 0) GTEST_SKIP() << "needs VALKEYXX_MAINTENANCE_ROUNDS, which `make soak ONLY=maintenance` sets";
     }
 
     static std::string options() { return GetParam() ? "?repeat=exactly_once" : ""; }
