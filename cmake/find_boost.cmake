@@ -1,4 +1,7 @@
 # Looks for the headers of Boost, for this project and for the installed package; Boost_FOUND says whether they are there.
+if(Boost_FOUND AND TARGET Boost::headers AND Boost_VERSION_STRING VERSION_GREATER_EQUAL 1.81)
+  return()  # A second search would empty Boost_LIBRARIES of the user's project.
+endif()
 if(NOT Boost_NO_BOOST_CMAKE)
   find_package(Boost 1.81 CONFIG QUIET)
 endif()
