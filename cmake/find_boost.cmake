@@ -3,7 +3,7 @@ if(Boost_FOUND AND TARGET Boost::headers AND Boost_VERSION_STRING VERSION_GREATE
   return()  # A second search would empty Boost_LIBRARIES of the user's project.
 endif()
 if(NOT Boost_NO_BOOST_CMAKE)
-  find_package(Boost 1.81 CONFIG QUIET)
+  find_package(Boost 1.81 CONFIG QUIET HINTS ${BOOST_ROOT} ENV BOOST_ROOT ENV BOOSTROOT)
 endif()
 if(Boost_NO_BOOST_CMAKE OR NOT Boost_FOUND)
   # An unpacked release has no files for CMake. Only the module FindBoost finds it, which CMake 3.30 hides behind a policy.
