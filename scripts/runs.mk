@@ -6,7 +6,7 @@ benchmarks := figures compile footprint isolation large patterns replicas ycsb
 
 # run_each NAMES,PREFIX: makes those that ONLY names, or all. A run that has parts gets ARGS as its own ONLY.
 run_each = $(if $(filter-out $1,$(ONLY)),$(error make $@ has no run named $(filter-out $1,$(ONLY)); ONLY takes some of: $1)) \
-	$(MAKE) --no-print-directory $(addprefix $2,$(or $(ONLY),$1)) ONLY='$(subst ','\'',$(ARGS))'
+	$(MAKE) --no-print-directory --keep-going $(addprefix $2,$(or $(ONLY),$1)) ONLY='$(subst ','\'',$(ARGS))'
 
 chaos:
 	@scripts/test/chaos.sh "$(or $(SECONDS),120)" $(SEED)

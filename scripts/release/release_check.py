@@ -70,14 +70,16 @@ def current_commit() -> str | None:
 def all_checks() -> Checks:
     platforms, servers = "scripts/test/platforms.sh", "scripts/servers/servers.sh"
     systems = "scripts/test/systems.sh"
-    checks = {name: ["make", "simulate", f"ONLY={name}"] for name in ("engine", "laws", "store", "backlog")}
+    simulations = ("engine", "laws", "store", "backlog", "coverage")
+    checks = {name: ["make", "simulate", f"ONLY={name}"] for name in simulations}
     checks["fleet"] = ["make", "simulate", "ONLY=fleet", "ARGS=build"]
     soaks = ("chaos", "failovers", "maintenance", "scaling", "networks", "patterns", "advice", "repeat")
     checks |= {name: ["make", "soak", f"ONLY={name}"] for name in soaks}
+    # `newest` fetches the other Boost that `hosts` uses.
+    checks |= {f"system-{name}": [systems, name] for name in ("debian-12", "debian-13", "debian-testing", "newest")}
     targets = ("package", "fuzz", "mutations", "compilers", "hosts", "opentelemetry")
     checks |= {name: ["make", name] for name in targets}
     checks["unabridged"] = ["env", "VALKEYXX_VERDICTS=", "make", "check"]
-    checks |= {f"system-{name}": [systems, name] for name in ("debian-12", "debian-13", "debian-testing", "newest")}
     checks |= {f"long-{name}": ["scripts/test/long.sh", name] for name in ("asan", "tsan")}
     # CI has run the tests on the system's server.
     checks |= {f"server-{name}": [servers, name] for name in output_of(servers, "--list").split()
