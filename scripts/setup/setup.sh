@@ -2,7 +2,7 @@
 # Looks for what a profile needs, and says nothing if all is there. With apt it installs what is missing. Elsewhere
 # it names the packages for dnf, apk or Homebrew, and fails. It works with bash 3.2, which macOS has.
 #
-#   scripts/setup/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms|hosts|systems ...
+#   scripts/setup/setup.sh demo|playground|test|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms|hosts|systems ...
 #   scripts/setup/setup.sh --check demo ...        only looks: exit code 0 if nothing is missing
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -43,7 +43,7 @@ test,compilers           libc++abi-dev          libcxxabi-devel  libc++-dev    l
 compilers                clang-19               clang19          clang19       -             command  clang++-19
 check,fuzz,hosts         libclang-rt-16-dev     -                -             -             file     lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
 fuzz                     llvm                   llvm             llvm          llvm          command  llvm-symbolizer
-check,quick?             clang-format-16        -                -             -             command  clang-format-16
+check                    clang-format-16        -                -             -             command  clang-format-16
 check                    clang-tidy-22          -                -             -             command  clang-tidy-22
 check                    python3-clang-16       -                -             -             file     lib/python3/dist-packages/clang/cindex.py
 check                    shellcheck             ShellCheck       shellcheck    shellcheck    command  shellcheck
@@ -295,7 +295,7 @@ find_packages() {
 }
 
 install_packages() {
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends \
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends --no-remove \
         -o DPkg::Lock::Timeout=120 "$@" && return 0
     remove_backports
     return 1

@@ -4,5 +4,5 @@ set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
 
-set_up demo test quick
+set_up demo test
 exec python3 -B scripts/test/quick.py "$@"
