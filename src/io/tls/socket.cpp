@@ -48,7 +48,8 @@ int tls_socket::on_write(bio_st* b, const char* bytes, std::size_t size, std::si
     *moved = sent.bytes;
     if (sent.bytes != 0) return 1;
     self.write_failure_ = sent.failure;
-    if (sent) BIO_set_retry_write(b);
+    // Also after a failure. Otherwise OpenSSL 4.0 would not decrypt the replies or the alert that have arrived before.
+    BIO_set_retry_write(b);
     return -1;  // versions 3.2 and later of OpenSSL can take 0 for success
 }
 

@@ -54,10 +54,12 @@ void tls_layer::deleter::operator()(ssl_st* s) const noexcept {
 // After a call of OpenSSL that has not succeeded. No error: it has to be repeated later.
 std::error_code tls_layer::failure_of(int returned) noexcept {
     const int code = SSL_get_error(session_.get(), returned);
-    if (code == SSL_ERROR_WANT_READ || code == SSL_ERROR_WANT_WRITE) return {};
+    if (code == SSL_ERROR_WANT_READ || (code == SSL_ERROR_WANT_WRITE && !socket_.write_failure())) return {};
     broken_ = true;
-    if (code == SSL_ERROR_SYSCALL && socket_.write_failure()) return socket_.write_failure();
-    if (code == SSL_ERROR_SSL) return {static_cast<int>(ERR_peek_last_error()), category()};
+    if (code == SSL_ERROR_WANT_WRITE) return socket_.write_failure();
+    // OpenSSL 4.0 can report this without a reason, and 0 would mean success.
+    if (code == SSL_ERROR_SSL && ERR_peek_last_error() != 0)
+        return {static_cast<int>(ERR_peek_last_error()), category()};
     return std::make_error_code(std::errc::connection_reset);
 }
 
