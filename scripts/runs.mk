@@ -46,4 +46,4 @@ bench-isolation bench-large bench-patterns bench-replicas bench-ycsb:
 # Earlier names.
 laws store backlog fleet: %: simulation-%
 boost:
-	@scripts/test/boost.sh $(BOOST)
+	@$(if $(BOOST),scripts/test/boost.sh $(BOOST),scripts/test/systems.sh newest)

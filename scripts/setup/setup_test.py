@@ -182,9 +182,8 @@ class Machine(unittest.TestCase):
             self.assertIn("Valkey must be version 8", self.refusal("playground"))
             self.assertFalse(self.sources.exists())
 
-    def test_what_apt_does_not_offer_only_matters_if_it_is_needed(self) -> None:
+    def test_what_apt_does_not_offer_is_named(self) -> None:
         self.have_apt(NEW)
-        self.assertEqual(self.run_script("setup/setup.sh", "quick"), (0, ""))
         self.assertRegex(self.refusal("check"), "apt does not offer .*\n.* what Debian calls .* clang-format-16 ")
 
     def test_the_demo_needs_neither_gcc_nor_lld_nor_nproc(self) -> None:

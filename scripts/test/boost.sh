@@ -2,17 +2,11 @@
 # Builds the library with another version of Boost, and runs the tests of Asio's requirements with it.
 #
 #   scripts/test/boost.sh PREFIX     the Boost in PREFIX/include
-#   scripts/test/boost.sh            the newest one of conda-forge, which micromamba installs in build/boost-headers
 set -euo pipefail
-prefix=${1:+$(realpath "$1")}
+prefix=$(realpath "${1:?name the folder that has include/boost}")
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
 
-if [[ -z $prefix ]]; then
-    command -v micromamba >/dev/null || { echo "install micromamba, or name a Boost: make boost BOOST=FOLDER" >&2 && exit 1; }
-    prefix=$PWD/build/boost-headers
-    step "install" micromamba create -y -p "$prefix" --override-channels -c conda-forge libboost-headers
-fi
 version=$(sed -n 's/^#define BOOST_LIB_VERSION "\(.*\)"/\1/p' "$prefix/include/boost/version.hpp")
 work=build/boost-$version
 echo "Boost ${version/_/.}"

@@ -87,16 +87,16 @@ TEST(tls_ocsp, bad_responses_are_refused_with_the_reason) {
         std::string staple;
         std::string why;
     };
-    const std::vector<bad> responses {
+    std::vector<bad> responses{
         {ocsp_response(ca, ca, own, certificate_state::revoked), "the server's certificate is revoked"},
-            {ocsp_response(ca, ca, own, certificate_state::unknown), "the authority does not know"},
-            {ocsp_response(ca, ca, own, certificate_state::good, -1h), "OCSP response is out of date"},
-            {ocsp_response(other, ca, own), "OCSP response is not signed by its authority"},
-#if OPENSSL_VERSION_NUMBER < 0x30600000L  // with a newer OpenSSL, the test's server does not send these
-            {ocsp_response(ca, ca, another), "OCSP response is about another certificate"},
-            {"nonsense", "OCSP response is malformed"},
-#endif
+        {ocsp_response(ca, ca, own, certificate_state::unknown), "the authority does not know"},
+        {ocsp_response(ca, ca, own, certificate_state::good, -1h), "OCSP response is out of date"},
+        {ocsp_response(other, ca, own), "OCSP response is not signed by its authority"},
     };
+    if (OPENSSL_VERSION_NUMBER < 0x30600000L) {  // with a newer OpenSSL, the test's server does not send these
+        responses.push_back({ocsp_response(ca, ca, another), "OCSP response is about another certificate"});
+        responses.push_back({"nonsense", "OCSP response is malformed"});
+    }
     each_at_once(responses, [](const bad& response) {
         EXPECT_EQ(answer(response.staple, tls_ocsp::off), "PONG");
         expect_in(response.why, refusal(response.staple, tls_ocsp::if_present));
