@@ -59,6 +59,20 @@ SCENARIO_FOR(a_late_write, is_stopped_whatever_way_it_has_taken, const char* opt
     }
 }
 
+SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_that_of_a_session) {
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    pass(10ms);
+    node.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, set("k", "old").within(100ms))), "timed_out, may have run");
+    async_session own = c.new_session();
+    const auto later = start(own, set("k", "new"));
+    pass(100ms);
+    node.connections.release_packets();
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
 SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));

@@ -60,7 +60,7 @@ auto write_fences::fence_of(connection& on) -> fence& {
 // The requests are routed at the end of the turn, since a connection may be on the stack.
 void write_fences::lift(position f) noexcept {
     const routing::node_id node = f->node;
-    const bool has_held = f->now != state::shared;
+    const bool has_held = f->now != state::shared || f->is_watched;
     all_.erase(f);
     if (!has_held || engine_.closed()) return;
     engine_.health().review(node);
@@ -86,7 +86,7 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     const auto now = io::clock::now();
     if (std::exchange(f.now, state::exclusive) != state::exclusive)
         f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
-    f.holds_reads = true;
+    f.holds_reads = f.is_watched = true;
     f.close_at = now + engine_.settings().connect_timeout;
     if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
     engine_.health().review(on.node());
@@ -118,8 +118,8 @@ void write_fences::answered(const connection& on) noexcept {
 
 void write_fences::on_due(io::time_point now) {
     const auto is_due = [&](const fence& f) {
-        if (f.now != state::exclusive) return false;
-        const bool is_over = now >= f.close_at || !engine_.router().is_primary(f.node);
+        if (!f.is_watched) return false;
+        const bool is_over = f.now == state::exclusive && (now >= f.close_at || !engine_.router().is_primary(f.node));
         return f.is_answered() || (is_over && !f.on.open()->held() && !f.on.open()->is_read_directly());
     };
     for (auto f = std::ranges::find_if(all_, is_due); f != all_.end(); f = std::ranges::find_if(all_, is_due)) {
@@ -129,8 +129,7 @@ void write_fences::on_due(io::time_point now) {
             f->on.open()->fail(base::brief_error(errc::timed_out, "a write that was given up had no reply"));
         }
     }
-    if (std::ranges::any_of(all_, [](const fence& f) { return f.now == state::exclusive; }))
-        engine_.timers().add(*this, now + between_fence_checks);
+    if (std::ranges::any_of(all_, &fence::is_watched)) engine_.timers().add(*this, now + between_fence_checks);
     for (auto& [node, at] : nodes_) {
         if (at.is_busy && engine_.order().retries().holds_for(retry_queue::fence)) ask_next(node);
     }
@@ -149,6 +148,7 @@ void write_fences::closing(connection& c, const connection_end& how) noexcept tr
     const auto f = find(c);
     if (f == all_.end()) return;
     f->now = state::closed;
+    f->is_watched = false;
     f->close_at = io::clock::now();
     engine_.order().wake_line(retry_queue::fence);  // The first of them has the server asked.
     if (f->client_id != 0) return;                  // node_health reviews the node when the connection has ended.
@@ -199,8 +199,9 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
 }
 
 bool write_fences::holds(const fence& f, const request& r) noexcept {
-    if (f.now == state::shared || (f.now == state::exclusive && r.number() <= f.last_passing)) return false;
-    if (f.now != state::exclusive && r.order.may_arrive) return true;
+    if (f.now == state::shared && (r.session() == nullptr || !is_write(r) || f.is_answered())) return false;
+    if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
+    if (f.now >= state::closed && r.order.may_arrive) return true;
     const bool is_concerned =
         f.holds_reads ? routing::is_same_on_any_connection(r.facts()) : routing::may_have_effect(r.facts());
     return is_concerned && f.writes.precede(routing::keys_reached_by(r.facts()));
@@ -212,6 +213,8 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
     if (holds(r, node)) {
         r.route.attempt.not_sent();
         engine_.order().wait_in(retry_queue::fence, r, node);
+        for (fence& f : all_) f.is_watched = f.is_watched || (f.now == state::shared && f.node == node && holds(f, r));
+        if (!scheduled()) engine_.timers().add(*this, io::clock::now() + between_fence_checks);
         ask_next(node);
         return true;
     }
@@ -280,10 +283,6 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
         return at.query->ask_same_server(std::move(kill), io::clock::now() + engine_.settings().command_timeout);
     }
     lift(f);
-}
-
-void write_fences::close() noexcept {
-    timer_queue::remove(*this);
 }
 
 }  // namespace valkeyxx::clients

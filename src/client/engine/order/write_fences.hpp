@@ -54,11 +54,11 @@ class write_fences final : private timed {
         return (!all_.empty() || r.order.may_arrive) && looks_at(r, node);
     }
     /// The client is closed.
-    void close() noexcept;
+    void close() noexcept { timer_queue::remove(*this); }
 
   private:
     enum class state : std::uint8_t {
-        shared,     // the connection is open, and later calls can follow the writes
+        shared,     // the connection is open, and later calls can follow the writes; those of sessions cannot
         exclusive,  // it is open until its replies have arrived, or until `close_at`
         closed,     // by the client
         asking,     // the server is being asked to close it
@@ -68,6 +68,7 @@ class write_fences final : private timed {
         routing::node_id node = routing::no_node;
         state now = state::shared;
         bool holds_reads = false;
+        bool is_watched = false;  // by the timer: it is `exclusive`, or a session waits for it
         routing::given_up_writes writes{};
         // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
         std::uint64_t last_passing = 0;
