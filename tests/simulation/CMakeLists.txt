@@ -91,6 +91,9 @@ set_tests_properties(simulation.backlog PROPERTIES LABELS simulation TIMEOUT 600
 # A store gets TRYAGAIN for a thousand writes to two keys, for seconds. They must not all ask again and again.
 add_test(NAME simulation.backlog_in_migration COMMAND valkeyxx_simulation --backlog --seed 910104502)
 set_tests_properties(simulation.backlog_in_migration PROPERTIES LABELS simulation TIMEOUT 600)
+# Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
+add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
+set_tests_properties(simulation.backlog_of_early_reads PROPERTIES LABELS simulation TIMEOUT 600)
 # The checker rejects a history soon if the clients lack one of the two settings.
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)

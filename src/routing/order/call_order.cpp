@@ -1,7 +1,6 @@
 #include "routing/order/call_order.hpp"
 
 #include <cassert>
-#include <utility>
 
 namespace valkeyxx::routing {
 namespace {
@@ -164,19 +163,20 @@ void call_order::set_overtakers(call& c, base::flag_set<overtaker> all) noexcept
     change(c, next);
 }
 
-// An early read keeps the calls before it waiting, since its own verdict may end them. Each waits for the next such
-// read, so that a verdict wakes only one.
+// An early read keeps the calls before it waiting, since its own verdict may end them. Each waits for the next call
+// without a verdict, so that a verdict wakes only one.
 auto call_order::judge(call& c) noexcept -> verdict {
     assert(c.awaits_verdict());
     if (is_overtaken(c.now())) {
         const verdict found = c.now().stage == call_stage::early ? judge_overtaken_read(c) : verdict::overtaken;
         if (found != verdict::goes_on) return found;
     }
-    const auto in_stage = [](call_stage stage) {
-        return [stage](const standing& other, const sequence_name& /*in*/) { return other.stage == stage; };
-    };
-    sequences::member* later = sequences::find(c, nearest::after, in_stage(call_stage::early));
-    if (later == nullptr) later = sequences::find(c, nearest::last_after, in_stage(call_stage::sent));
+    const auto is_early = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::early; };
+    const auto is_open = [](const standing& s, const auto& /*in*/) { return s.stage >= call_stage::returned; };
+    const auto is_sent = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::sent; };
+    auto* const later = sequences::find(c, nearest::after, is_early) != nullptr
+                            ? sequences::find(c, nearest::after, is_open)
+                            : sequences::find(c, nearest::last_after, is_sent);
     if (later != nullptr) {
         follow(c, *later);
         return verdict::open;
