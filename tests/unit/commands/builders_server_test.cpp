@@ -1,6 +1,8 @@
 // What the commands of servers cannot be asked of the servers of the tests: replicas, sentinels, modules.
 #include <gtest/gtest.h>
 
+#include <type_traits>
+
 #include "support/wire.hpp"
 
 #include <valkeyxx/commands/acl.hpp>
@@ -114,6 +116,12 @@ TEST(builders_server, lines_about_connections_may_have_unknown_fields) {
     EXPECT_EQ((*list)[1].lib_name, "a=b");
     EXPECT_FALSE(decode<std::vector<connected_client>>(reply_from(bulk("id=none\n"))));
     EXPECT_FALSE(decode<std::vector<connected_client>>(reply_from(integer(1))));
+}
+
+TEST(builders_server, command_doc_is_an_aggregate_that_starts_without_subcommands) {
+    EXPECT_TRUE(std::is_aggregate_v<command_doc>);
+    EXPECT_TRUE(command_doc{}.subcommands.empty());
+    EXPECT_TRUE(command_doc{.replaced_by = "SET"}.subcommands.empty());
 }
 
 }  // namespace
