@@ -197,7 +197,7 @@ outcome run_beside(const outcome& small, const backlog_plan& p, std::size_t call
 // that costs it another attempt. Such a step in the work comes once. Work that grows faster than the calls does so
 // again with four times as many.
 outcome run_sizes(const backlog_plan& p, trace::mode m) {
-    const outcome small = run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
+    outcome small = run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
     if (small.violation) return small;
     outcome large = run_beside(small, p, p.calls, m);
     if (!large.has_grown_too_much) return large;
