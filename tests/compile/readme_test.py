@@ -116,7 +116,8 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.output_of(run_line.replace(url_of_readme, first_node)),
                          only_match(r"# prints: (.+)", run_line) + "\n")
         # Its writes wait for replicas. tests/integration/examples/recipes_test.cpp kills a primary meanwhile.
-        balance = only_match(r"// (\d+), and no deposit is missing", block("cpp", "confirmed_by"))
+        balance = only_match(r"// (\d+), and no deposit is missing",
+                             (ROOT / "examples/17_failover.cpp").read_text(encoding="utf-8"))
         self.assertEqual(self.output_of(shlex.join([str(OPTIONS.failover.resolve()), first_node])),
                          f"balance: {balance}\n")
 
