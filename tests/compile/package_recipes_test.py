@@ -60,15 +60,14 @@ class PackageRecipes(unittest.TestCase):
 
     def test_documents_name_the_version(self):
         minor = VERSION.rpartition(".")[0]
-        # What a user's project asks for must also work with the latest release.
         released, commit = (ROOT / "tests/compatibility/releases/list.txt").read_text().split()[-2:]
+        find_package = f"find_package(valkeyxx {minor} "
         for page, texts in {
-            "README.md": [f"This is version {minor}. The latest release is {released}."],
-            "docs/guide/start.md": [f"find_package(valkeyxx {released} "],
-            "docs/reference/installing.md": [
-                f"find_package(valkeyxx {released} ", f"GIT_TAG {commit})", f"release {released}.",
-                f"`libvalkeyxx{minor}`", f"valkeyxx/{VERSION}\n"],
-            "docs/reference/upgrading.md": [f"`{commit[:8]}` ({released})", f"`libvalkeyxx{minor}`"],
+            "README.md": [f"This is version {minor}.", find_package],
+            "docs/start.md": [find_package],
+            "docs/installing.md": [find_package, f"`libvalkeyxx{minor}`", f"valkeyxx/{VERSION}\n"],
+            "docs/upgrading.md": [f"`libvalkeyxx{minor}`"],
+            "docs/compatibility.md": [f"This is version {minor}.", f"`{commit[:8]}` ({released})"],
         }.items():
             for text in texts:
                 self.assertIn(text, (ROOT / page).read_text(), page)
@@ -76,7 +75,7 @@ class PackageRecipes(unittest.TestCase):
     def test_vcpkg(self):
         port = ROOT / "packaging/vcpkg/valkeyxx"
         self.assertEqual(json.loads((port / "vcpkg.json").read_text())["version"], VERSION)
-        self.assertIn("vcpkg install valkeyxx --editable", (ROOT / "docs/reference/installing.md").read_text())
+        self.assertIn("vcpkg install valkeyxx --editable", (ROOT / "docs/installing.md").read_text())
         for editable in (0, 1):  # only that keeps the build out of the binary cache
             ran = subprocess.run(["cmake", f"-DPORT={port}", f"-DWORK={self.work}", f"-D_VCPKG_EDITABLE={editable}",
                                   "-P", HERE / "stand_ins.cmake"], stderr=subprocess.PIPE, text=True)
@@ -150,16 +149,14 @@ class PackageRecipes(unittest.TestCase):
         for command in (["init", "-q", "-b", "main"], ["add", "."], ["commit", "-q", "-m", "Now"]):
             subprocess.run(git + command, check=True)
 
-        page = (ROOT / "docs/reference/installing.md").read_text()
+        page = (ROOT / "docs/installing.md").read_text()
         fetch = re.search(r"^## FetchContent$.*?^```cmake$(.*?)^```$", page, re.M | re.S)[1]
-        commits = set(re.findall(r"GIT_TAG (\w+)", page))
-        self.assertEqual([len(commit) for commit in commits], [40], "name one released commit, by its full hash")
-        here = subprocess.run(git + ["rev-parse", "HEAD"], check=True, capture_output=True, text=True).stdout.strip()
+        self.assertEqual(re.findall(r"GIT_TAG (\w+)", page), ["main"], "fetch the code that the manual describes")
         user.mkdir()
         (user / "main.cpp").touch()
         (user / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.25)\nproject(first LANGUAGES CXX)\n"
-            + fetch.replace("/path/to/valkeyxx", str(origin)).replace(commits.pop(), here)
+            + fetch.replace("/path/to/valkeyxx", str(origin))
             + "add_executable(first main.cpp)\ntarget_link_libraries(first PRIVATE valkeyxx::valkeyxx)\n")
         subprocess.run(["cmake", "-G", "Ninja", "-S", user, "-B", user / "build"],
                        check=True, stdout=subprocess.DEVNULL)
