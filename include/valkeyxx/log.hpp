@@ -46,9 +46,10 @@ std::string to_json(const log_record& r);
 struct log_options {
     /// The lowest level that is logged.
     log_level least = log_level::info;
-    /// How many similar records (same event, node and reason) are logged in each `period`. Further ones are left out.
-    /// The next similar record has their number in its field `left_out`; if there is none, a record "left_out" follows
-    /// the first record after the period. 0: log all.
+    /// How many similar records are logged in each `period`; 0: all. For most events, records are similar if they have
+    /// the same node and kind. Further ones are left out, and the next similar record has their number in its field
+    /// `left_out`. If there is none, a record "left_out" follows the first record after the period, or comes when the
+    /// log is destroyed.
     std::size_t burst = 5;
     std::chrono::milliseconds period{10'000};
     /// Log each command that fails.

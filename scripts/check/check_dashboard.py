@@ -4,7 +4,7 @@ documentation jumps when a node leaves.
 
     scripts/check/check_dashboard.py DASHBOARD PAGE      exit 0: all is right; 1: prints each problem
 
-PAGE is docs/reference/metrics.md. A unit test (telemetry_test: are_those_of_the_documentation) compares its table of
+PAGE is docs/observing.md. A unit test (telemetry_test: are_those_of_the_documentation) compares its table of
 metrics with the library.
 """
 import dataclasses

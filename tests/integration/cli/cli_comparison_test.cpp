@@ -30,7 +30,7 @@ using valkeyxx::cli::parts_of;
 // The commands in the second column of the rows that begin so.
 names documented(const std::string& start) {
     names all;
-    for (const std::string& line : lines_of(VALKEYXX_DOCS "/reference/cli-nodes.md")) {
+    for (const std::string& line : lines_of(VALKEYXX_DOCS "/cli.md")) {
         if (!line.starts_with("| " + start)) continue;
         for (const auto name : parts_of(parts_of(line, "|").at(1), ","))
             all.emplace(name.substr(1, name.find_last_not_of(' ')));

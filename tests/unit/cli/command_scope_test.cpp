@@ -30,8 +30,8 @@ TEST(command_scope, the_reference_has_the_rows_of_all_commands) {
     std::ostringstream table;
     for (const auto& [what, names] : rows) table << "| " << what << " | " << names << " |\n";
     std::ostringstream page;
-    page << std::ifstream{VALKEYXX_DOCS "/reference/cli-nodes.md"}.rdbuf();
-    EXPECT_NE(page.str().find(table.str()), std::string::npos) << "put these rows into cli-nodes.md:\n" << table.str();
+    page << std::ifstream{VALKEYXX_DOCS "/cli.md"}.rdbuf();
+    EXPECT_NE(page.str().find(table.str()), std::string::npos) << "put these rows into cli.md:\n" << table.str();
 }
 
 TEST(command_scope, no_command_without_keys_that_writes_or_administers_is_left_unclassed) {

@@ -231,7 +231,7 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         if (event != "left_out") names.erase("left_out");  // which any record may have
     }
     std::map<std::string, fields> documented;
-    std::ifstream page{VALKEYXX_DOCS "/reference/metrics.md"};
+    std::ifstream page{VALKEYXX_DOCS "/observing.md"};
     ASSERT_TRUE(page);
     bool there = false;
     for (std::string line; std::getline(page, line);) {

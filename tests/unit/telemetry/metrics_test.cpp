@@ -285,7 +285,7 @@ TEST(metrics, are_those_of_the_documentation) {
     m.retried("GET", "TRYAGAIN");
     m.writes_confirmed(a, 1, 1ms);
     const auto text = parsed(m);
-    std::ifstream page{VALKEYXX_DOCS "/reference/metrics.md"};
+    std::ifstream page{VALKEYXX_DOCS "/observing.md"};
     ASSERT_TRUE(page);
     std::map<std::string, std::string> documented;
     std::map<std::string, std::set<std::string>> labels;

@@ -17,7 +17,9 @@ namespace valkeyxx::testing {
 using command_words = std::vector<std::string>;
 
 /// A condition on commands. Those that the client also sends by itself (HELLO, PING, CLUSTER SLOTS, MULTI ...) only
-/// match a pattern that has their name without wildcards.
+/// match a pattern that has their name without wildcards. But the client's own PTTL, EXISTS, DBSIZE and XREVRANGE
+/// match like commands of the code under test. A call of a `script` is compared as EVAL with the script's text, or as
+/// EVAL_RO if it is read-only.
 class command_pattern {
   public:
     /// Matches the command with exactly these arguments. The time for which a command blocks is not compared, since the

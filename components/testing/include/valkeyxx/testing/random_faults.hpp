@@ -37,6 +37,7 @@ struct random_fault_options {
     /// Empty: all that the deployment allows, except fill_memory, and except kill_primary if there are no replicas.
     std::vector<fault_kind> faults{};
     /// Each fault hits the shard or slot of one of these keys. Empty: of a key that commands of the run have used.
+    /// Name the keys if a seed must always select the same shards and slots.
     std::vector<std::string> keys{};
 };
 
@@ -62,6 +63,9 @@ struct fault_report {
 /// the report. So `work` catches the errors that the code under test may have in an outage. The same seed gives the
 /// same faults, but not the same timing of threads. Throws std::invalid_argument for options that the deployment does
 /// not allow.
+///
+/// The run also fails if a fault cannot be caused or healed, or if no command has succeeded at a server. If no command
+/// comes for a lost reply, the run only adds a note to the report and prints it to stderr.
 fault_report run_under_faults(deployment& servers, const std::function<void(int thread)>& work,
                               const std::function<bool()>& check, const random_fault_options& options = {});
 

@@ -22,6 +22,9 @@ namespace valkeyxx::testing {
 ///
 /// A command uses the first expectation that matches and is not used up, or else the last allow() that matches. Without
 /// one, it gets an error, and counts as unexpected.
+///
+/// Once an exactly-once write has got a value, a repetition gets the same value and uses up no expectation. A new call
+/// with the same name counts as a repetition.
 class scripted_server {
   public:
     scripted_server();
