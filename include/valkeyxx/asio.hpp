@@ -5,6 +5,11 @@
 //   auto n = co_await cluster.try_execute(incr("hits"), asio::use_awaitable);        // a vk::result
 //   auto value = cluster.execute(get("k"), asio::use_future).get();
 //
+// A call with the signature `void(std::exception_ptr, T)` also takes a handler for a `result<T>`. A generic handler
+// fits both. It gets the exception and the value if you pass it to an `asio::deferred` operation. It also does in other
+// calls than execute(), such as next() of a scan, if it has the member type `executor_type` or
+// `cancellation_slot_type`. Otherwise it gets a `result<T>`.
+//
 // With GCC 12, name a braced list, a capturing lambda or a conditional expression before the co_await expression that
 // uses it. GCC 12 rejects the list, and destroys the others twice (docs/reference/calls.md).
 #pragma once

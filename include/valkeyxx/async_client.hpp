@@ -59,6 +59,8 @@ class scan_operation;
 /// destructor ends a call, its callback runs on the thread that called them. An exception that a callback throws leaves
 /// io_context::run(), as usual with Asio; on the client's own thread, or in the destructor, it terminates the program.
 ///
+/// If a callback takes a string result by reference, the client may reuse its memory afterwards: move or copy it.
+///
 /// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
 /// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key, also
 /// in a failover. Unless they take effect exactly once, they can overtake each other while their slot moves, or if a

@@ -21,6 +21,7 @@ namespace valkeyxx {
 
 /// A value that its command refers to, instead of copying it. So do copies of the command, and pipelines. The memory
 /// must exist, and must not change, from the start of each call to its result. After that the client never reads it.
+/// For other elements than bytes, use std::as_bytes().
 ///
 /// Transactions and exactly-once writes copy it nevertheless: see docs/reference/threads.md.
 class borrowed {

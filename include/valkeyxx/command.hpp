@@ -280,6 +280,8 @@ class [[nodiscard]] command {
     /// client never touches it. Only the bytes that the result counts have a meaning: a call that fails may have
     /// written a part. If the buffer is too small, the call fails with `unexpected_reply` and error::needed_size(),
     /// although the command has run. docs/reference/threads.md says which replies are copied nevertheless.
+    ///
+    /// execute_each() refuses such a command, and so does a session in which you have sent MULTI yourself.
     [[nodiscard]] command<std::optional<std::size_t>> into(std::span<char> buffer) const
         requires(std::is_same_v<R, std::string> || std::is_same_v<R, std::optional<std::string>> ||
                  std::is_same_v<R, value>)
@@ -317,7 +319,7 @@ class [[nodiscard]] command {
     [[nodiscard]] command within(std::chrono::milliseconds limit) && { return std::move(limited_to(limit)); }
 
     /// The same command, but answered by these nodes, whatever `config::reads` says. Has no effect on commands that
-    /// write, with cached(), and in a session after its first command. Example:
+    /// write, with cached() or a named exactly_once(), and in a session after its first command. Example:
     /// `get("user:1").read(read_from::prefer_replica)`
     [[nodiscard]] command read(read_from how) const& { return command{*this}.read_by(how); }
     [[nodiscard]] command read(read_from how) && { return std::move(read_by(how)); }
@@ -328,7 +330,7 @@ class [[nodiscard]] command {
     ///
     /// It replaces `config::max_staleness`. If `config::reads` is `primary` and the command has no read(), it implies
     /// `read_from::prefer_replica`. With cached(), the shorter of the two times applies to both. Has no effect on
-    /// commands that write. See docs/reference/replicas.md.
+    /// commands that write. As the first command of a session, it selects the primary. See docs/reference/replicas.md.
     [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) const& {
         return command{*this}.bounded_by(bound);
     }
@@ -337,6 +339,9 @@ class [[nodiscard]] command {
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
     /// the client only repeats commands for which that is always true (docs/reference/guarantees.md). Has no effect in
     /// a session after its first command. Example: `zadd("scores", 7, "ada").repeatable()`
+    ///
+    /// If the command also has exactly_once() with a name, that applies. With exactly_once() without a name, the later
+    /// call decides, but repeatable() always applies to a command that is safe to repeat, such as SET.
     [[nodiscard]] command repeatable() const& { return command{*this}.made_repeatable(); }
     [[nodiscard]] command repeatable() && { return std::move(made_repeatable()); }
 
@@ -371,8 +376,9 @@ class [[nodiscard]] command {
     /// The same command, but on an exclusive connection, so that other calls do not wait behind a large request or
     /// reply. It has no defined order relative to them. Example: `get("video:7").apart()`
     ///
-    /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument`. See
-    /// docs/reference/calls.md.
+    /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument` if the
+    /// client is synchronous, and otherwise applies to the whole chunk. The reply is not stored in the cache. WAIT and
+    /// WAITAOF refuse it. See docs/reference/calls.md.
     [[nodiscard]] command apart() const& { return command{*this}.kept_apart(); }
     [[nodiscard]] command apart() && { return std::move(kept_apart()); }
 

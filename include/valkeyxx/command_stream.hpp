@@ -23,8 +23,9 @@
 
 namespace valkeyxx {
 
-/// The size of a chunk. There are two chunks: one is at the servers while the other is being created or reported. A
-/// chunk has at least one command, whatever the options say: with 0, each command is a chunk.
+/// The size of a chunk. A synchronous client has up to two chunks in progress, and an asynchronous client one. Each
+/// chunk is a pipeline with its own `config::command_timeout`. A chunk has at least one command, whatever the options
+/// say: with 0, each command is a chunk.
 struct stream_options {
     std::size_t chunk = 1000;             ///< the number of commands in a chunk
     std::size_t chunk_bytes = 1'048'576;  ///< a chunk also ends when its requests have this size

@@ -194,7 +194,8 @@ class [[nodiscard]] pipeline_result {
 
     /// True if every command has a reply.
     [[nodiscard]] bool ok() const noexcept { return errors_.empty(); }
-    /// The index of the first command that failed, in the order of the pipeline; nullopt if none failed.
+    /// The index of the first command that failed, in the order of the pipeline; nullopt if none failed. A reply
+    /// that cannot be converted to the type of its handle does not count as a failure.
     [[nodiscard]] std::optional<std::size_t> first_failed() const noexcept;
     /// Throws the error of the first command that failed. error::position() is its index, and the message contains it.
     /// Does nothing if none failed.

@@ -142,8 +142,8 @@ class key_scan : public item_scan<std::string> {
     ///
     /// The position is behind the items that next() and next_page() have returned; if next() is in the middle of a
     /// page, all keys of that page will be returned again. The text has no spaces, quotes or colons, and usually about
-    /// 100 bytes. If many slots move during the scan, it can have up to 12 KiB for each node that is scanned at the
-    /// same time.
+    /// 100 bytes. If many slots move during the scan, it can have about 4 KiB plus 12 KiB for each node that is
+    /// scanned at the same time.
     [[nodiscard]] std::string cursor() const { return run().cursor(); }
     /// Whether all keys have been returned.
     [[nodiscard]] bool finished() const { return !page_is_open() && run().finished(); }
@@ -156,8 +156,8 @@ class key_scan : public item_scan<std::string> {
 };
 
 /// Scans all keys of a cluster or server. Does not connect. Throws `exception` with `invalid_argument` if the options
-/// are invalid, for example the cursor. The ACL user needs the commands SCAN, INFO and EXISTS; for a cluster also
-/// CLUSTER SLOTS, CLUSTER NODES and CLUSTER INFO.
+/// are invalid, for example the cursor. The ACL user needs the commands SCAN and EXISTS; for a cluster also
+/// CLUSTER SLOTS, CLUSTER NODES and CLUSTER INFO. Without INFO, the scan of a node starts again on each new connection.
 [[nodiscard]] inline key_scan scan(client& c, const key_scan_options& options = {}) {
     return key_scan{c, options};
 }

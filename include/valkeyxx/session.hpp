@@ -34,7 +34,8 @@ class optimistic_course;
 /// over, and all later commands fail with `connection_lost`.
 ///
 /// Only one command can run at a time; others fail with `invalid_argument`. The session must not outlive its client.
-/// When it ends, state that remains on the connection (WATCH, MULTI, SELECT) is discarded.
+/// When it ends, state that remains on the connection (WATCH, MULTI, SELECT) is discarded. For any other state than
+/// watches, that closes the connection.
 class session {
   public:
     session(session&&) noexcept;
