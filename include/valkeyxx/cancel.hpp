@@ -38,8 +38,9 @@ class cancel_source {
 [[nodiscard]] bool this_thread_cancelled() noexcept;
 
 /// While it exists, its source can cancel the calls that this thread makes to synchronous clients, sessions, scans and
-/// subscribers. A call that waits then fails with `cancelled`, and `error::executed()` says whether it may have run.
-/// Later calls fail without being sent. Other threads go on using the client.
+/// subscribers. A call that waits checks the source every 20 ms. It then fails with `cancelled`, and
+/// `error::executed()` says whether it may have run. Later calls fail without being sent. Other threads go on using the
+/// client.
 ///
 /// If scopes are nested, each of them can cancel. Create it as a local variable, and not in a coroutine.
 class [[nodiscard]] cancel_scope {

@@ -24,8 +24,8 @@ namespace valkeyxx {
 
 /// Why a call failed. Each code can be converted to a `std::error_code` of `error_category()`.
 enum class errc {
-    server_error = 1,       ///< the server returned an error: see error::server_code() and error::text()
-    timed_out,              ///< the command did not finish before its deadline
+    server_error = 1,       ///< the server or a proxy returned an error: see error::server_code() and error::text()
+    timed_out,              ///< the command did not finish, or too few replicas confirmed it, before its deadline
     cannot_connect,         ///< no connection to the node: refused, unreachable, or its name was not resolved
     connection_lost,        ///< the connection broke before the reply arrived
     too_many_redirects,     ///< too many redirects in a row: the nodes disagree about which of them serves the slot
@@ -36,19 +36,21 @@ enum class errc {
     unknown_node,           ///< the node that the command was meant for is not part of the cluster
     invalid_url,            ///< the URL or address is invalid
     invalid_argument,       ///< an argument, an option or the call itself is invalid; nothing was sent
-    unexpected_reply,       ///< the reply cannot be converted to the requested type
+    unexpected_reply,       ///< the reply does not fit the requested type, or the buffer of command::into()
     protocol_error,         ///< the reply is not valid RESP, or exceeds a limit
     queue_full,             ///< too many unfinished commands (see config::max_in_flight) or queued messages
-    client_closed,          ///< the client was closed before the call had finished
-    partly_failed,          ///< a command for several nodes or slots failed on some of them: see error::causes()
+    client_closed,          ///< the client was closed or moved from before the call had finished
+    partly_failed,          ///< a command for several nodes or slots failed on some of them, or on all with different
+                            ///< errors: see error::causes()
     transaction_conflict,   ///< a watched key or a version was changed: the transaction or update did not run
     access_denied,          ///< the ACL user may not run the command, or not on these keys or channels (NOPERM)
     authentication_failed,  ///< the server rejects the credentials, requires some, or does not let the user set up the
                             ///< connection (SELECT, READONLY)
     cancelled,              ///< cancelled through Asio or a cancel_scope; equals std::errc::operation_canceled
-    lock_lost,              ///< the lock is not held any more: its lease has ended, and another client may hold it
+    lock_lost,              ///< the lock's lease has ended or its key is gone, and another client may hold it
     after_fork,             ///< the client belongs to the parent process: a forked child has to create its own
-    out_of_memory,          ///< not enough memory for the call or its reply; equals std::errc::not_enough_memory
+    out_of_memory,          ///< not enough memory for the call or its reply; equals std::errc::not_enough_memory. The
+                            ///< client stays usable, but other commands may lose their connection
 };
 
 /// The category of `errc`. Its name is "valkeyxx". Thread-safe.
@@ -117,13 +119,14 @@ class error {
     /// One sentence for users or logs: the cause, the command, the node and the number of attempts.
     [[nodiscard]] const std::string& message() const noexcept;
     /// The cause without the context. If the server returned an error, its text, without the arguments that it repeats
-    /// (see above).
+    /// (see above). to_line() escapes its control characters for a terminal.
     [[nodiscard]] const std::string& text() const noexcept;
     /// The server's error code, which is the first word of its error: "WRONGTYPE", "NOPERM", "ERR" ... Set for
     /// `server_error`, `access_denied` and `authentication_failed`; also for `cannot_connect` and `no_topology` if a
     /// server's error is the cause (such as "WRONGPASS", after which a credential_source may supply another password).
     /// Otherwise empty.
     [[nodiscard]] std::string_view server_code() const noexcept;
+    /// The name of the command, such as "GET".
     [[nodiscard]] const std::string& command() const noexcept;
     /// The command because of which the server discarded a transaction; otherwise empty.
     [[nodiscard]] const std::string& refused_command() const noexcept;
@@ -131,8 +134,10 @@ class error {
     [[nodiscard]] std::optional<std::size_t> position() const noexcept;
     /// If the buffer of command::into() is too small: the size of the string, in bytes.
     [[nodiscard]] std::optional<std::size_t> needed_size() const noexcept;
+    /// The node, as "host:port"; empty if there is none.
     [[nodiscard]] const std::string& node() const noexcept;
     [[nodiscard]] int attempts() const noexcept;  ///< how often the client tried to send the command
+    /// Whether the command ran. Only `no` guarantees that it did not.
     [[nodiscard]] enum executed executed() const noexcept;
     /// True if the command may have taken effect although it has failed: its reply was lost, or it has run and too few
     /// replicas have confirmed it. Do not send it again then, unless a second run does no harm. False for a reply that

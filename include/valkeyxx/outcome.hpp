@@ -25,7 +25,9 @@ encoded_command outcome_request(std::string_view name, std::string_view key);
 }  // namespace detail
 
 /// Returns what the command with this name has replied. nullopt: none has run, or the server has forgotten it.
-/// @param key  a key of that command
+/// It does not extend the time for which the name is kept. With a `config::once_prefix` of your own, it cannot be part
+/// of a transaction.
+/// @param key  a key of that command; the first one if its keys are in several slots
 template <class R = value>
 [[nodiscard]] command<std::optional<outcome<R>>> find_outcome(std::string_view name, std::string_view key) {
     return command<std::optional<outcome<R>>>{detail::outcome_request(name, key)};

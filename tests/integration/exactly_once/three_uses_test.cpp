@@ -1,4 +1,4 @@
-// Takes each URL of docs/guide/settings.md through a failover, and checks what that page promises for it.
+// Takes each URL of docs/durable-writes.md through a failover, and checks what that page promises for it.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -22,13 +22,13 @@ using namespace std::chrono_literals;
 namespace cmd = commands;
 
 std::string options_below(const std::string& heading) {
-    std::ifstream page{VALKEYXX_DOCS "/guide/settings.md"};
+    std::ifstream page{VALKEYXX_DOCS "/durable-writes.md"};
     bool inside = false;
     for (std::string line; std::getline(page, line);) {
         if (line.starts_with("## ")) inside = line == "## " + heading;
         if (inside && line.starts_with("valkey://") && parse_url(line)) return line.substr(line.find('?') + 1);
     }
-    throw std::runtime_error{"docs/guide/settings.md has no valid URL below the heading " + heading};
+    throw std::runtime_error{"docs/durable-writes.md has no valid URL below the heading " + heading};
 }
 
 class three_uses : public ::testing::TestWithParam<std::string> {
@@ -88,7 +88,7 @@ class worker {
 };
 
 TEST_P(three_uses, cache_fails_fast_and_recovers) {
-    client cache{url_for("A cache")};
+    client cache{url_for("Settings for a cache")};
     // On a busy machine, any single call can miss the short deadline.
     const auto await_hit = [&](const std::string& key) {
         poll_until("a hit for " + key, [&] {
@@ -117,8 +117,8 @@ TEST_P(three_uses, cache_fails_fast_and_recovers) {
 }
 
 TEST_P(three_uses, store_neither_loses_nor_doubles_a_write) {
-    client counting{url_for("A store")};
-    client setting{url_for("A store")};
+    client counting{url_for("Settings for a store")};
+    client setting{url_for("Settings for a store")};
     servers().lose_next_reply(cmd::incr("{a}count"));
     EXPECT_EQ(counting.execute(cmd::incr("{a}count")), 1);
     EXPECT_EQ(servers().lost_replies(), 1);
@@ -142,7 +142,7 @@ TEST_P(three_uses, store_neither_loses_nor_doubles_a_write) {
 }
 
 TEST_P(three_uses, queue_keeps_each_job_and_works_without_a_replica) {
-    const std::string url = url_for("A job queue");
+    const std::string url = url_for("Settings for a job queue");
     client producer{url};
     const auto add = [&](const std::string& name) { producer.execute(cmd::xadd("jobs", {{"name", name}})); };
     const auto length = [&] { return witness().execute(cmd::xlen("jobs")); };
