@@ -10,6 +10,8 @@
 //
 // encode() runs when a command is created, and may throw. It may also return a std::string_view of the object.
 // decode() runs while the client holds its lock, so it must not call the client, and must not keep the text.
+//
+// A `reply_to` of your own for a vector of bytes replaces the library's codec for all reading, but not for writing.
 #pragma once
 
 #include <concepts>
@@ -82,7 +84,8 @@ struct wrapper_codec {
 }  // namespace detail
 
 /// A duration, or a time of the system clock, as an argument or a reply. It is stored in milliseconds, a time in those
-/// since 1970, with up to six decimals. Example: `set("timeout", in_milliseconds{10s})`
+/// since 1970, with up to six decimals. Its count must have an integer type. Example:
+/// `set("timeout", in_milliseconds{10s})`
 template <detail::storable_time Time>
 struct in_milliseconds {
     Time value = {};

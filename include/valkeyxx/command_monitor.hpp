@@ -29,7 +29,7 @@ namespace valkeyxx {
 enum class monitor_event : std::uint8_t {
     command,    ///< the node has run `words` for `client`
     started,    ///< the node reports its commands from now on
-    refused,    ///< the node rejects MONITOR; `reason` says why. The client retries
+    refused,    ///< the node rejects MONITOR, or is not in the topology; see `reason`. The client retries
     gap_began,  ///< the connection to the node was lost; the client restores it
     gap,        ///< the node reports again: the commands that it ran between `from` and `to` are missing
     stopped,    ///< the node is not monitored any more: it has left the topology, or has another role
@@ -69,6 +69,9 @@ monitored_command read_monitored(message received);
 /// each node, and follows changes of the topology. Commands that arrive while the queue is full are handled as
 /// `subscriber_options::when_full` says. Reads only while a thread is in one of its calls or in another call of the
 /// same client; a server buffers what is not read.
+///
+/// As its target, on_primary() means all primaries, and on_replica() all replicas. It also reports the commands of its
+/// own client. To follow a cluster, it asks for the topology every few seconds, unless `auto_refresh` is off.
 ///
 /// Any number of threads can wait; each command goes to one of them.
 class command_monitor {

@@ -95,15 +95,16 @@ class lock : public basic_lock {
     ~lock();
 
     /// Makes one attempt. Returns false if another owner has the lock. If it is held already, its lease starts again,
-    /// but never becomes shorter. Throws `exception`.
+    /// but never becomes shorter, and the fencing number stays. If its key is gone, the call signals the loss and
+    /// attempts a new acquisition. Throws `exception`.
     [[nodiscard]] bool try_acquire();
     /// Makes attempts, also through an outage, until it has the lock or `patience` is over. The first one gets up to a
     /// second in any case. Returns whether it has the lock. Throws `exception` if the last attempt has failed.
     [[nodiscard]] bool acquire(std::chrono::milliseconds patience);
 
     /// Releases the lock, also in a `cancel_scope` that is cancelled. Errors: `lock_lost` if its lease had ended;
-    /// `invalid_argument` if it was not acquired. After any other error, the lock may still exist on the server, and
-    /// release() can be called again.
+    /// `invalid_argument` if it was not acquired or is already released. After any other error, the lock may still
+    /// exist on the server, and release() can be called again.
     result<void> release();
     /// Sets the lease to this time from now, at least 1 ms; with `lock_options::renew`, only if that is later. Errors
     /// as release(); `invalid_argument` also for less than 1 ms.
@@ -111,7 +112,8 @@ class lock : public basic_lock {
     /// Adds this time to the rest of the lease. Errors as release(); `lock_lost` also if the lock has no limit.
     result<void> prolong(std::chrono::milliseconds more);
 
-    /// Ask the server whether this object, or any owner, holds the lock. Throw `exception`.
+    /// Ask the server whether this object, or any owner, holds the lock. While this object holds it, they give up when
+    /// the lease ends; otherwise after one lease or a second, whichever is longer. Throw `exception`.
     [[nodiscard]] bool owned();
     [[nodiscard]] bool locked();
 };

@@ -100,7 +100,7 @@ struct subscriber_options {
 struct subscriber_stats {
     std::uint64_t messages = 0;     ///< messages that arrived, including dropped ones
     std::uint64_t dropped = 0;      ///< messages and events that were dropped because the queue was full
-    std::uint64_t gaps = 0;         ///< interruptions that have begun; one for each channel or pattern
+    std::uint64_t gaps = 0;         ///< interruptions that have begun, for each channel or pattern; not full queues
     std::size_t queued = 0;         ///< messages in the queue
     std::size_t subscriptions = 0;  ///< requested channels and patterns
     std::size_t live = 0;           ///< subscriptions that the servers have confirmed and that are active

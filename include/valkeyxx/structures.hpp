@@ -7,6 +7,7 @@
 //   std::optional<user> ada = cluster.execute(vk::read_hash<user>("user:1"));
 //
 // Include this header in the one that describes the structure, so that all files of a program read it in the same way.
+// Members of described base classes are fields too, unless the derived class hides them.
 #pragma once
 
 #include <valkeyxx/codecs/enum_as_name.hpp>

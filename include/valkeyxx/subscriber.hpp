@@ -99,9 +99,9 @@ class basic_subscriber {
         ssubscribe(channels, subscription_options{.handler = std::move(handler)});
     }
 
-    /// End subscriptions; without arguments, all of that kind. No message for them arrives after the call. When the
-    /// server has confirmed it, the subscriber receives `unsubscribed`, unless the subscription had a handler of its
-    /// own.
+    /// End subscriptions; without arguments, all of that kind. No message for them enters the queue after the call, but
+    /// next() still returns those that are in it. When the server has confirmed it, the subscriber receives
+    /// `unsubscribed`. A handler of the subscription gets neither the queued messages nor that event.
     void unsubscribe(const strings& channels);
     template <std::convertible_to<std::string_view>... More>
     void unsubscribe(std::string_view channel, const More&... more) {

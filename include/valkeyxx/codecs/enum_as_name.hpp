@@ -1,4 +1,4 @@
-// A codec that stores an enum as the name of its enumerator, with Boost.Describe.
+// A codec that stores an enum as the name of its enumerator, with Boost.Describe. Reading another name is an error.
 //
 //   enum class plan { basic, premium };
 //   BOOST_DESCRIBE_ENUM(plan, basic, premium)

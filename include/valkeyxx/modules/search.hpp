@@ -104,6 +104,8 @@ namespace valkeyxx::commands {
 
 /// Returns the documents that match. A `Document` is read from the names and values of the fields, as a map or a
 /// described structure is. For a whole JSON document it is read from the JSON text, which a map has under `$`.
+/// With nearest() and without `sort_by`, it sorts the hits by distance; `raw`, scripts and decode() do not. Throws
+/// `exception` with `invalid_argument` for `sort_by` together with `fields`, unless it names the distance.
 /// Later commands on the connection wait for the search, so give a slow one apart().
 template <class Document = std::map<std::string, std::string>>
 [[nodiscard]] command<search::results<Document>> ft_search(std::string_view index, const search::query& what,
@@ -111,7 +113,7 @@ template <class Document = std::map<std::string, std::string>>
     return command<search::results<Document>>{detail::ft_search(index, what, how, false)};
 }
 
-/// Returns only their keys. Ignores `options::fields`.
+/// Returns only their keys. Ignores `options::fields`, and refuses any `sort_by` but the distance.
 [[nodiscard]] inline command<search::found_keys> ft_search_keys(std::string_view index, const search::query& what,
                                                                 const search::options& how = {}) {
     return command<search::found_keys>{detail::ft_search(index, what, how, true)};

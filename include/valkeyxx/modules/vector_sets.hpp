@@ -35,6 +35,8 @@ struct vadd_options {
 };
 
 /// A condition on the attributes of elements, in which each `?` stands for a value that never becomes syntax.
+/// The server compares a text with the stored JSON as it is written, with its escapes. An attribute that is the number
+/// 0 matches any text that is not a number.
 class vector_filter {
   public:
     /// Matches all elements.
@@ -42,8 +44,8 @@ class vector_filter {
     /// Example: `{".year > ? and .genre == ?", {1950, genre}}`
     ///
     /// Throws `exception` with `invalid_argument` if the expression has a quotation mark or another number of `?`, and
-    /// for values that the server cannot read: numbers that are not finite, and texts with a backslash, a zero byte or
-    /// both kinds of quotation marks.
+    /// for values that the server cannot read: NaN, numbers of size 2^53 or more, and texts with a backslash, a zero
+    /// byte or both kinds of quotation marks.
     vector_filter(std::string_view expression, std::initializer_list<argument> values);
 
     [[nodiscard]] const std::string& text() const noexcept { return text_; }

@@ -112,7 +112,7 @@ class group_consumer {
     /// Calls `work(const job&)` for each entry, on threads of the consumer, until stop() is called or the caller's
     /// `cancel_scope` is cancelled. `work` returns void or `result<void>`; an exception or an error fails the attempt.
     /// An object runs once. Goes on through outages. Throws `exception` for errors that last, such as NOPERM and
-    /// WRONGTYPE, after the running jobs have ended.
+    /// WRONGTYPE, after the running jobs have ended. The threads have the signal mask of the caller.
     template <class Work>
     void run(Work work) {
         try_run(std::move(work)).value();
@@ -150,8 +150,8 @@ class async_group_consumer {
     ~async_group_consumer();
 
     /// As group_consumer::run(), on the client's event loop. `work` may also return an `asio::awaitable`, or take a
-    /// `std::function<void(result<void>)>` after the job and call it later. The job lives until then. Asio's
-    /// cancellation acts as stop().
+    /// `std::function<void(result<void>)>` after the job and call it later. The job lives until then, and fails if that
+    /// function is destroyed without a call. Asio's cancellation acts as stop().
     /// With GCC 11 or 12, give a lambda that captures a name before `co_await`: these compilers destroy it twice.
     template <class Work, class Handler>
     auto run(Work work, Handler&& handler) {

@@ -29,6 +29,7 @@ enum class outage_policy : std::uint8_t { refuse, allow };
 struct rate_limiter_options {
     /// The tokens that a subject gains in each period, evenly over time. 1 to 10^12.
     std::int64_t limit = 0;
+    /// Up to 10 years.
     std::chrono::milliseconds period = std::chrono::seconds{1};
     /// The tokens that a subject starts with, and the most that it can save. Up to 10^12; 0: as many as `limit`.
     std::int64_t burst = 0;
@@ -43,7 +44,8 @@ struct rate_limiter_options {
 };
 
 struct rate_request {
-    /// The tokens to take, all or none: 0 to `burst`. With 0, the call only reports what remains.
+    /// The tokens to take, all or none: 0 to `burst`. With 0, the call only reports what remains, and waits for no
+    /// replicas.
     std::int64_t cost = 1;
     /// For a request that you may repeat, in any process: if the subject was allowed one with this ID and cost, it is
     /// allowed again and not counted. So do not let those whom you limit choose it. The call copies it.

@@ -90,6 +90,7 @@ template <auto... Members, described T>
 /// grows by one. Otherwise nothing is written, and the error is `transaction_conflict`. A missing key or field has
 /// version 0. Example: `update_hash<&user::version>("user:1", ada)`
 ///
+/// A conflict also makes ok() of a pipeline or transaction false. The server's error statistics call it HASHVERSION.
 /// Throws `exception` with `invalid_argument` if the version is negative or cannot grow.
 template <auto Version, auto... Members, described T>
 [[nodiscard]] command<hash_update> update_hash(std::string_view key, const T& object,
