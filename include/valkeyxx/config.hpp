@@ -142,7 +142,7 @@ struct config {
     std::optional<tls_options> sentinel_tls = {};
     /// The proxy through which the client connects to all servers and sentinels: `"socks5://host:port"` or
     /// `"http://host:port"`, with `user:password@` before the host if the proxy requires that. The proxy looks up host
-    /// names. See docs/reference/connections.md.
+    /// names. See docs/services.md.
     /// URL: proxy
     proxy_server proxy = {};
 
@@ -184,7 +184,7 @@ struct config {
     /// URL: io_thread=yes|no
     bool io_thread = true;
     /// While a node is busy, commands that callbacks start may wait briefly, so that more of them share one write to
-    /// the socket. That saves CPU time. See docs/reference/connections.md.
+    /// the socket. That saves CPU time. They keep their order and their deadlines.
     /// URL: delay_writes=yes|no
     bool delay_writes = true;
     /// The number of event loops of an asynchronous client, from 1 to 64. Each has a thread, connections and slots of
@@ -217,8 +217,8 @@ struct config {
     bool limit_blocking = false;
     /// The longest time for which the client lets a command block at the server. If the command may block for longer
     /// and has got nothing, the client sends it again. In this way it notices a dead connection, or a node that was
-    /// replaced: see [silence](connections.md#silence). 0: the client sends the command once with its whole time, and
-    /// makes no such checks.
+    /// replaced: see docs/connecting.md. 0: the client sends the command once with its whole time, and makes no such
+    /// checks.
     /// URL: blocking_check_interval
     std::chrono::milliseconds blocking_check_interval{3000};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.

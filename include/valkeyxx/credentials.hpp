@@ -39,9 +39,9 @@ struct credentials {
 ///
 /// An open connection sends AUTH with the new credentials (https://valkey.io/commands/auth/) and stays usable: if the
 /// server rejects them, the previous ones remain in effect. The client then calls observer::authentication_failed() and
-/// retries after about a second, later after up to 30 s. Two kinds of connections authenticate later: those of a
-/// session, which could be in a MULTI, when the session has ended; and those with RESP2 subscriptions, on which AUTH is
-/// not allowed, when they reconnect.
+/// retries after about a second, later after up to 30 s. Some connections authenticate later: that of a session, which
+/// could be in a MULTI, when the session has ended; that of a blocking command after its reply; and in RESP2, those
+/// with subscriptions or a command monitor when they reconnect.
 class credential_source {
   public:
     /// The function that receives the credentials, or an error such as `errc::cannot_connect`. Call it once,

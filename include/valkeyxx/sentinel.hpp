@@ -36,9 +36,9 @@ class sentinel : public client {
     explicit sentinel(config settings);
     explicit sentinel(detail::no_url) = delete;  // write "valkey+sentinel://host:port"
 
-    /// Creates a client that follows the primary of the service; the default is `config::service`. The client is
-    /// independent of this object and may outlive it. Throws `exception` with `invalid_argument` if no service is
-    /// named.
+    /// Creates a client that follows the primary of the service; the default is `config::service`. The client reads
+    /// from the primary too, whatever `config::reads` says. It is independent of this object and may outlive it. Throws
+    /// `exception` with `invalid_argument` if no service is named.
     [[nodiscard]] client primary(std::string_view service = {}) const;
     /// The same, but `change` can first change the client's configuration. Example:
     /// `watch.primary("orders", [](vk::config& c) { c.command_timeout = 1s; })`

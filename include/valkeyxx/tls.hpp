@@ -29,9 +29,10 @@ enum class tls_ocsp : std::uint8_t {
     required,    ///< servers without a good response are refused
 };
 
-/// TLS options; an aggregate. Files are in PEM format. They are read when a client is created, and again for the next
-/// connection after they have changed, so certificates can be renewed without a restart. If a changed file is invalid,
-/// the client continues to use the previous certificates and calls observer::certificates_not_renewed().
+/// TLS options; an aggregate. Files are in PEM format, and have at most 16 MiB. They are read when a client is created,
+/// and again for the next connection after they have changed, so certificates can be renewed without a restart. If a
+/// changed file is invalid, the client continues to use the previous certificates and calls
+/// observer::certificates_not_renewed().
 struct tls_options {
     /// Encrypt all connections.
     /// URL: valkeys://, valkeys+sentinel://

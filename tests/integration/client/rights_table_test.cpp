@@ -1,4 +1,4 @@
-// The table of docs/reference/security.md, row by row: what a client does for a user who lacks the row's rights.
+// The tables of docs/security.md, row by row: what a client does for a user who lacks the row's rights.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -70,7 +70,7 @@ std::vector<std::string> rights_of(const std::string& cell) {
 
 /// What the table says: the second column, and whether the third is "refused".
 std::map<std::string, bool> rows() {
-    std::ifstream page{VALKEYXX_DOCS "/reference/security.md"};
+    std::ifstream page{VALKEYXX_DOCS "/security.md"};
     std::map<std::string, bool> found;
     bool inside = false;
     for (std::string line; std::getline(page, line);) {
@@ -254,7 +254,7 @@ std::map<std::string, check> all_checks() {
 
 /// The words of the rule for applications on the page, behind the name of the user.
 std::vector<std::string> rule_on_the_page() {
-    std::ifstream page{VALKEYXX_DOCS "/reference/security.md"};
+    std::ifstream page{VALKEYXX_DOCS "/security.md"};
     const std::string begin = "ACL SETUSER app ";
     for (std::string line; std::getline(page, line);) {
         if (!line.starts_with(begin)) continue;

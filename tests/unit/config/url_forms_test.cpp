@@ -105,7 +105,7 @@ std::vector<std::string> quoted(const std::string& cell) {
 
 /// The rows of the table behind the comment that begins like this, each with a URL and what is said of it.
 std::vector<row> table(const std::string& comment) {
-    std::ifstream page{VALKEYXX_DOCS "/guide/connecting.md"};
+    std::ifstream page{VALKEYXX_DOCS "/connecting.md"};
     std::vector<row> rows;
     bool inside = false;
     bool below_head = false;
@@ -173,7 +173,7 @@ TEST(url_forms, of_other_clients_mean_the_same_as_ours) {
     }
 }
 
-// As docs/reference/security.md says.
+// As docs/security.md says.
 TEST(url_forms, name_a_user_without_a_password_by_an_option_and_not_before_the_host) {
     const config c = testing::good("valkey://h?username=ada");
     EXPECT_EQ(c.username, "ada");
