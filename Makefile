@@ -29,6 +29,7 @@ playground: ## Build valkeyxx and run its playground, a cluster with replicas on
 	@scripts/servers/playground.sh $(PORT)
 
 docs: ## Build the manual as a site in build/site, and check its links
+	@python3 -B scripts/generate/gen_api.py --check
 	@scripts/setup/setup.sh docs && /usr/bin/python3 -B scripts/generate/site/build_site.py
 
 tidy: ## Run clang-tidy on what changed

@@ -175,7 +175,7 @@ def url_text(url):
 def with_links(text):
     """The paths of other pages become links."""
     folder = posixpath.dirname(PAGE)
-    return re.sub(r"docs/[\w/]*?([\w-]+)\.md", lambda path: f"[{path[1]}]({posixpath.relpath(path[0], folder)})", text)
+    return re.sub(r"docs/[\w/]*?([\w-]+)\.md(?:#[\w-]+)?", lambda path: f"[{path[1]}]({posixpath.relpath(path[0], folder)})", text)
 
 
 def grouped(options, groups):

@@ -90,8 +90,8 @@ class GenConfiguration(unittest.TestCase):
                 self.assertEqual(row.split(" | ")[1], shown)
 
     def test_pages_are_linked(self):
-        row, = rows("/// See docs/reference/exactly-once.md, docs/guide/start.md.\nbool a = true;")
-        self.assertIn("See [exactly-once](exactly-once.md), [start](../guide/start.md).", row)
+        row, = rows("/// See docs/durable-writes.md, docs/errors.md#set-a-timeout.\nbool a = true;")
+        self.assertIn("See [durable-writes](../durable-writes.md), [errors](../errors.md#set-a-timeout).", row)
 
     def test_the_page_orders_the_tables_and_the_groups_their_rows(self):
         members = "".join(f"/// X.\nbool {name} = true;\n" for name in "abc")

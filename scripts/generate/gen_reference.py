@@ -27,13 +27,13 @@ TITLES = {"acl": "ACL", "cluster_admin": "Cluster", "hyperloglog": "HyperLogLog"
 
 INTRODUCTION = """\
 The functions of the namespace `valkeyxx::commands`, by group. Pass a command to `execute`, as in
-`client.execute(cmd::get("user:1"))`. [Commands](../../guide/commands.md) shows the other ways
+`client.execute(cmd::get("user:1"))`. [Commands](../../commands.md) shows the other ways
 to run them, and how to run the [commands that have no function](../../../scripts/check/commands_not_offered.txt).
 
-In the signatures, an `argument` is text, a number or [another type](../types.md). `Encoded` is bytes or a type with a codec.
+In the signatures, an `argument` is text, a number or [another type](../../types.md). `Encoded` is bytes or a type with a codec.
 `strings` is a text, a number, a braced list or any range;
 `string_pairs` may also be a map. "Not repeated if its reply is lost" describes the
-[default](../guarantees.md), `repeat=at_most_once`."""
+[default](../../errors.md), `repeat=at_most_once`."""
 
 
 class Group:

@@ -1,9 +1,8 @@
 #!/usr/bin/python3
 """Builds the manual as a site in build/site, and fails if a link in it is broken: `make docs`.
 
-The pages are README.md, CONTRIBUTING.md, docs/, the public headers, and the files that these link to. They keep the
-paths that they have in the repository, so relative links mean the same here and there. Needs Debian's Python, which
-has MkDocs.
+The pages are README.md, CONTRIBUTING.md, docs/, and the files that these link to. They keep the paths that they have
+in the repository, so relative links mean the same here and there. Needs Debian's Python, which has MkDocs.
 """
 from __future__ import annotations
 
@@ -16,20 +15,22 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-import header_pages
 import site_links
 
 HERE = Path(__file__).resolve().parent
-HEADERS = "docs/reference/headers"
-# The navigation. What is in one of the folders and not named here follows in alphabetical order.
+NAME_INDEX = "docs/reference/api/README.md"  # each search for a name would find it
+# The navigation. What is in docs/ or in one of the folders and not named here follows in alphabetical order.
+MANUAL = {
+    "Start": "start installing platforms porting",
+    "Calls": "commands pipelines scans async threads types modules",
+    "Connections": "connecting sentinel services security replicas",
+    "Failures": "errors durable-writes guarantees limits",
+    "Features": "pubsub cache locks rate-limiter stream-consumer cache-aside",
+    "Operation": "observing cli doctor testing performance",
+    "Versions": "upgrading compatibility",
+}
 SECTIONS = {
-    "Guide": ("docs/guide", "start settings commands types modules failures connecting pubsub-and-cache threads "
-                            "patterns recipes testing operating observing coming-from performance"),
-    "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls "
-                                    "scans-and-locks locks rate-limiter stream-consumer cache-aside "
-                                    "connections services security pubsub caching modules threads asio testing "
-                                    "cli cli-nodes prompt doctor top playground "
-                                    "installing embedding platforms servers upgrading headers"),
+    "Reference": ("docs/reference", "api commands options"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")
@@ -101,10 +102,23 @@ class Pages:
                 entries.append({self.title(f"{folder}/{name}"): f"{folder}/{name}"})
         return entries
 
+    def manual(self) -> Navigation:
+        """The pages directly in docs/, in their groups."""
+        rest = {path for path in self.texts.keys() - self.listings if os.path.dirname(path) == "docs"}
+        groups: Navigation = []
+        for title, names in MANUAL.items():
+            if paths := [path for name in names.split() if (path := f"docs/{name}.md") in rest]:
+                groups.append({title: [{self.title(path): path} for path in paths]})
+                rest -= set(paths)
+        groups += [{self.title(path): path} for path in sorted(rest)]
+        return groups
+
     def navigation(self) -> Navigation:
-        sections = {title: self.entries(folder, order.split()) for title, (folder, order) in SECTIONS.items()}
+        sections = {"Manual": self.manual()}
+        sections |= {title: self.entries(folder, order.split()) for title, (folder, order) in SECTIONS.items()}
         listed = ("README.md", *(f"{folder}/" for folder, _ in SECTIONS.values()))
-        others = sorted(path for path in self.texts.keys() - self.listings if not path.startswith(listed))
+        others = sorted(path for path in self.texts.keys() - self.listings
+                        if not path.startswith(listed) and os.path.dirname(path) != "docs")
         for path in others:  # such as CONTRIBUTING.md
             sections["Internals"].append({self.title(path): path})
         tabs: Navigation = [{title: entries} for title, entries in sections.items() if entries]
@@ -128,14 +142,11 @@ def listing(path: str, source: str) -> str:
     return f"# {path}\n\n{fence}{languages.get(Path(path).suffix, 'text')}\n{source.rstrip()}\n{fence}\n"
 
 
-def collect(root: Path, work: Path) -> Pages:
+def collect(root: Path) -> Pages:
     pages = Pages(root)
     for file in (root / "README.md", root / "CONTRIBUTING.md", *sorted((root / "docs").rglob("*"))):
         if file.suffix in (".md", *IMAGES):
             pages.add(str(file.relative_to(root)))
-    includes = [root / "include" / "valkeyxx", root / "components" / "testing" / "include" / "valkeyxx"]
-    for name, text in header_pages.pages(includes, work / "doxygen").items():
-        pages.texts[f"{HEADERS}/{name}"] = text
     return pages
 
 
@@ -152,7 +163,7 @@ def write(pages: Pages, folder: Path) -> None:
 def leave_out_of_search(site: Path, pages: Iterable[str]) -> None:
     file = site / "search" / "search_index.json"
     index = json.loads(file.read_text())
-    left_out = tuple(page.removesuffix(".md") + ".html" for page in pages)
+    left_out = tuple(re.sub(r"\bREADME$", "index", page.removesuffix(".md")) + ".html" for page in pages)
     index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(left_out)]
     file.write_text(json.dumps(index, separators=(",", ":")))
 
@@ -161,14 +172,14 @@ def build(root: Path) -> list[str]:
     """Builds the site below ROOT, and returns what is wrong with it."""
     site, work = root / "build" / "site", root / "build" / "site-work"
     shutil.rmtree(work, ignore_errors=True)
-    pages = collect(root, work)
+    pages = collect(root)
     write(pages, work / "pages")
     settings = {"INHERIT": str(HERE / "mkdocs.yml"), "docs_dir": "pages", "site_dir": str(site),
                 "theme": {"custom_dir": str(HERE / "theme")}, "nav": pages.navigation()}
     (work / "mkdocs.yml").write_text(json.dumps(settings, indent=1))  # JSON is YAML
     subprocess.run([sys.executable, "-m", "mkdocs", "build", "--quiet", "-f", work / "mkdocs.yml"], check=True)
     (site / "404.html").unlink()  # its links only hold for a site at the root of a server
-    leave_out_of_search(site, pages.listings)
+    leave_out_of_search(site, [*pages.listings, NAME_INDEX])
     return list(site_links.faults(site))
 
 

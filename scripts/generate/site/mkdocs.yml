@@ -20,7 +20,6 @@ plugins:
   - search:
       separator: '[\s\-,:;=()\[\]<>"/&*]+|\.(?!\d)'  # so that `config::reads` and `a.within(1s)` are several words
 markdown_extensions:
-  - attr_list
   - tables
   - pymdownx.highlight
   - pymdownx.superfences

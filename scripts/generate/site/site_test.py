@@ -1,52 +1,12 @@
 #!/usr/bin/python3
-"""Tests of the programs that build the site, with the real Doxygen and MkDocs."""
+"""Tests of the programs that build the site, with the real MkDocs."""
 import json
 import tempfile
 import unittest
 from pathlib import Path
 
 import build_site
-import header_pages
 import site_links
-
-HEADER = r"""// Boxes for <things>. More about them.
-//
-//   box b{1};
-#pragma once
-
-namespace valkeyxx {
-namespace detail {
-/// Secret helper.
-struct helper {};
-}
-
-/// Of texts.
-template <>
-struct traits<std::string> {};
-
-/// How full.
-enum class level {
-    low,   ///< nearly empty
-    high,
-};
-
-/// A box. Requires <valkeyxx/box.hpp>; writes \u00XX and 5 % of "@home" -- see box::open().
-class box {
-  public:
-    /// Opens it.
-    /// @param times  how often
-    void open(int times = 1);
-    void open(const std::vector<int>& times) const;
-    bool operator==(const box&) const = default;
-
-  private:
-    /// Secret state.
-    struct state {
-        int secret_count;
-    };
-};
-}
-"""
 
 
 class InFolder(unittest.TestCase):
@@ -109,7 +69,7 @@ class Markdown(InFolder):
         self.assertEqual(self.converted(r"| `a\|b` | c\|d |"), r"| `a|b` | c\|d |")
 
     def test_navigation_has_the_given_order_and_then_new_pages(self):
-        names = ["CONTRIBUTING", "docs/guide/added", "docs/guide/commands", "docs/guide/start",
+        names = ["CONTRIBUTING", "docs/added", "docs/commands", "docs/installing", "docs/start",
                  "docs/reference/options", "docs/reference/commands/acl", "docs/reference/commands/README"]
         self.write({f"{name}.md": f"# {Path(name).name}" for name in names})
         pages = build_site.Pages(self.root)
@@ -117,42 +77,26 @@ class Markdown(InFolder):
             pages.add(f"{name}.md")
         self.assertEqual(pages.navigation(), [
             {"Home": "README.md"},
-            {"Guide": [{name: f"docs/guide/{name}.md"} for name in ("start", "commands", "added")]},
+            {"Manual": [{"Start": [{"start": "docs/start.md"}, {"installing": "docs/installing.md"}]},
+                        {"Calls": [{"commands": "docs/commands.md"}]}, {"added": "docs/added.md"}]},
             {"Reference": [{"README": [{name: f"docs/reference/commands/{name}.md"} for name in ("README", "acl")]},
                            {"options": "docs/reference/options.md"}]},
             {"Internals": [{"CONTRIBUTING": "CONTRIBUTING.md"}]}])
 
 
-class Headers(InFolder):
-    def test_page_has_what_is_public_as_it_was_written(self):
-        self.write({"include/box.hpp": HEADER, "include/detail/inner.hpp": ""})
-        pages = header_pages.pages([self.root / "include"], self.root / "work")
-        self.assertEqual(set(pages), {"README.md", "box.md"})
-        self.assertIn("| [box.hpp](box.md) | Boxes for &lt;things>. |", pages["README.md"])
-        for part in ("```cpp\nbox b{1};\n```",
-                     "struct traits<std::string>;\n```\n\nOf texts.",
-                     "- `low`: nearly empty\n- `high`",
-                     r'Requires &lt;valkeyxx/box.hpp>; writes \\u00XX and 5 % of "@home" -- see',
-                     "[`box::open()`](box.md#box-open)",
-                     "### open {#box-open}",
-                     "void open(int times = 1);\nvoid open(const std::vector<int>& times) const;",
-                     "- `times`: how often",
-                     "bool operator==(const box&) const = default;"):
-            self.assertIn(part, pages["box.md"])
-        self.assertNotIn("secret", pages["box.md"].lower())
-
-
 class Site(InFolder):
     def test_whole_site_with_the_anchors_of_github_and_one_broken_link(self):
-        self.write({"README.md": "# Home\n\n[a](docs/guide/start.md#pubsub--try_next) [b](docs/guide/start.md#gone)",
+        self.write({"README.md": "# Home\n\n[a](docs/start.md#pubsub--try_next) [b](docs/start.md#gone)",
                     "CONTRIBUTING.md": "# Contributing\n\n[box](include/valkeyxx/box.hpp)",
-                    "docs/guide/start.md": "# Start\n\n## Pub/Sub & `try_next()`",
-                    "docs/reference/commands/README.md": "# Commands",
-                    "include/valkeyxx/box.hpp": HEADER})
-        self.assertEqual(build_site.build(self.root), ["index.html: no such anchor: docs/guide/start.html#gone"])
+                    "docs/start.md": "# Start\n\n## Pub/Sub & `try_next()`",
+                    "docs/reference/api/README.md": "# API\n\n[open](box.md#boxopen-try_open-pipeline)",
+                    "docs/reference/api/box.md": "# box.hpp\n\n### box::open, try_open (pipeline)",
+                    "include/valkeyxx/box.hpp": "class box;"})
+        self.assertEqual(build_site.build(self.root), ["index.html: no such anchor: docs/start.html#gone"])
         index = json.loads((self.root / "build/site/search/search_index.json").read_text())
         places = {entry["location"] for entry in index["docs"]}
-        self.assertIn("docs/reference/headers/box.html#box-open", places)
+        self.assertIn("docs/reference/api/box.html#boxopen-try_open-pipeline", places)
+        self.assertNotIn("docs/reference/api/index.html", places)
         self.assertNotIn("include/valkeyxx/box.hpp.html", places)
 
 

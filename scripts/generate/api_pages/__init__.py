@@ -1,0 +1,1 @@
+"""The parts of gen_api.py."""
