@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""Draws the plots of docs/guide/performance.md from results that run.py has written.
+"""Draws the plots of docs/performance.md from results that run.py has written.
 
     bench/plots.py build/bench.json docs/images
 

@@ -4,7 +4,7 @@
     bench/run.py                                     everything, 5 rounds of 1 s: several minutes
     bench/run.py --only 'pipe*' --only 'raw:*' ...   patterns for a scenario, or for client:scenario
     bench/run.py --rounds 3 --seconds 0.5 --no-callgrind --no-strace
-    bench/run.py --plots docs/images                 also draws the plots of docs/guide/performance.md; see plots.py
+    bench/run.py --plots docs/images                 also draws the plots of docs/performance.md; see plots.py
 """
 
 import argparse

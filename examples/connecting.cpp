@@ -1,4 +1,4 @@
-// The ways to configure a client that docs/guide/connecting.md shows.
+// The ways to configure a client that docs/connecting.md shows.
 //
 //   connecting valkey://127.0.0.1:7000
 #include <chrono>

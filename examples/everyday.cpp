@@ -1,4 +1,4 @@
-// Everyday commands, as a session store and a leaderboard need them. docs/guide/commands.md quotes these functions.
+// Everyday commands, as a session store and a leaderboard need them. docs/commands.md quotes these functions.
 //
 //   everyday valkey://127.0.0.1:7000
 #include <chrono>

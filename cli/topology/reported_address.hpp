@@ -16,7 +16,7 @@ struct reported_address {
 };
 
 /// The library translates the addresses in topologies and redirects in the same way: see "Loopback addresses" in
-/// docs/reference/connections.md.
+/// docs/services.md.
 /// @param by   the host at which the program has reached the node that reported the address
 /// @param tls  the program uses TLS
 endpoint reached_at(const reported_address& told, std::string_view by, bool tls);

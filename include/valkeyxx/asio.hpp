@@ -11,7 +11,7 @@
 // `cancellation_slot_type`. Otherwise it gets a `result<T>`.
 //
 // With GCC 12, name a braced list, a capturing lambda or a conditional expression before the co_await expression that
-// uses it. GCC 12 rejects the list, and destroys the others twice (docs/reference/calls.md).
+// uses it. GCC 12 rejects the list, and destroys the others twice (docs/async.md).
 #pragma once
 
 #if !defined(__cpp_exceptions)

@@ -64,16 +64,16 @@ class scan_operation;
 /// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
 /// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key, also
 /// in a failover. Unless they take effect exactly once, they can overtake each other while their slot moves, or if a
-/// server refuses one: see docs/reference/guarantees.md.
+/// server refuses one: see docs/guarantees.md.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
-/// docs/guide/failures.md. For the executor and allocator of a handler, see docs/reference/asio.md.
+/// docs/errors.md. For the executor and allocator of a handler, see docs/async.md.
 ///
 /// With `config::lanes`, the client has several event loops with a thread each, and callbacks can run at the same time:
-/// see docs/reference/threads.md.
+/// see docs/threads.md.
 ///
 /// In a forked child process, all calls fail with `after_fork`, and callbacks run before the call returns
-/// (docs/reference/threads.md).
+/// (docs/threads.md).
 class async_client {
   public:
     /// A client with its own thread. Throws `exception` with `invalid_url` or `invalid_argument`. Does not connect.

@@ -76,7 +76,7 @@ struct scan_outcome;
 
 /// The results of a scan as an asynchronous stream, one item or one page at a time. Items that exist during the whole
 /// scan are returned at least once, even if the topology changes. Items that are added or removed during the scan may
-/// or may not be returned. See docs/reference/scans-and-locks.md.
+/// or may not be returned. See docs/scans.md.
 ///
 /// Each function takes a callback, which is called with a `result` on a thread that runs the event loop, or an Asio
 /// completion token. Only one call may be in progress; another one fails with `invalid_argument`. Any thread may call.

@@ -23,7 +23,7 @@ namespace valkeyxx {
 /// must exist, and must not change, from the start of each call to its result. After that the client never reads it.
 /// For other elements than bytes, use std::as_bytes().
 ///
-/// Transactions and exactly-once writes copy it nevertheless: see docs/reference/threads.md.
+/// Transactions and exactly-once writes copy it nevertheless: see docs/commands.md.
 class borrowed {
   public:
     explicit borrowed(std::string_view text) noexcept : text_{text} {}

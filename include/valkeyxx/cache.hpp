@@ -5,7 +5,7 @@
 //   vk::cluster cluster{c};
 //   auto name = cluster.execute(get("user:1").cached(30s));   // the next identical command may be answered from memory
 //
-// See docs/reference/caching.md for its guarantees.
+// See docs/cache.md for its guarantees.
 #pragma once
 
 #include <chrono>

@@ -58,7 +58,7 @@ void pause(client& c, std::chrono::microseconds time);
 /// load, it runs a thread of its own for the I/O (`config::io_thread`).
 ///
 /// Functions that return a plain value throw `exception` when they fail; those that start with `try_` return a
-/// `result`. In a forked child process, all calls fail with `after_fork` (docs/reference/threads.md).
+/// `result`. In a forked child process, all calls fail with `after_fork` (docs/threads.md).
 class client {
   public:
     /// A client for the server that the URL or `config::seeds` names, or for the service that the named sentinels

@@ -279,7 +279,7 @@ class [[nodiscard]] command {
     /// The buffer must exist, and must not be used otherwise, from the start of each call to its result. After that the
     /// client never touches it. Only the bytes that the result counts have a meaning: a call that fails may have
     /// written a part. If the buffer is too small, the call fails with `unexpected_reply` and error::needed_size(),
-    /// although the command has run. docs/reference/threads.md says which replies are copied nevertheless.
+    /// although the command has run. docs/commands.md says which replies are copied nevertheless.
     ///
     /// execute_each() refuses such a command, and so does a session in which you have sent MULTI yourself.
     [[nodiscard]] command<std::optional<std::size_t>> into(std::span<char> buffer) const
@@ -301,7 +301,7 @@ class [[nodiscard]] command {
     /// Only commands whose reply depends on nothing but their keys can be cached. Others (TTL, SRANDMEMBER, scripts)
     /// fail with `invalid_argument`, and so do all if `ttl` is not positive. Without a cache, in sessions and
     /// transactions, with a target that names nodes, and for XINFO STREAM, XINFO GROUPS and MEMORY USAGE, cached() has
-    /// no effect. See docs/reference/caching.md.
+    /// no effect. See docs/cache.md.
     [[nodiscard]] command cached(std::chrono::milliseconds ttl) const& { return command{*this}.cached_for(ttl); }
     [[nodiscard]] command cached(std::chrono::milliseconds ttl) && { return std::move(cached_for(ttl)); }
 
@@ -330,14 +330,14 @@ class [[nodiscard]] command {
     ///
     /// It replaces `config::max_staleness`. If `config::reads` is `primary` and the command has no read(), it implies
     /// `read_from::prefer_replica`. With cached(), the shorter of the two times applies to both. Has no effect on
-    /// commands that write. As the first command of a session, it selects the primary. See docs/reference/replicas.md.
+    /// commands that write. As the first command of a session, it selects the primary. See docs/replicas.md.
     [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) const& {
         return command{*this}.bounded_by(bound);
     }
     [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) && { return std::move(bounded_by(bound)); }
 
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
-    /// the client only repeats commands for which that is always true (docs/reference/guarantees.md). Has no effect in
+    /// the client only repeats commands for which that is always true (docs/errors.md). Has no effect in
     /// a session after its first command. Example: `zadd("scores", 7, "ada").repeatable()`
     ///
     /// If the command also has exactly_once() with a name, that applies. With exactly_once() without a name, the later
@@ -348,7 +348,7 @@ class [[nodiscard]] command {
     /// The same command, but it takes effect exactly once, even if its reply is lost: the client repeats it until its
     /// deadline, and the server ignores repeated attempts. It needs a key, and a server with Lua scripts. Commands that
     /// cannot have this fail with `invalid_argument`; those that are safe to repeat, such as SET, then run as usual.
-    /// See docs/reference/exactly-once.md. Example: `incr("orders").exactly_once()`
+    /// See docs/durable-writes.md. Example: `incr("orders").exactly_once()`
     [[nodiscard]] command exactly_once() const& { return command{*this}.effective_once(); }
     [[nodiscard]] command exactly_once() && { return std::move(effective_once()); }
 
@@ -378,7 +378,7 @@ class [[nodiscard]] command {
     ///
     /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument` if the
     /// client is synchronous, and otherwise applies to the whole chunk. The reply is not stored in the cache. WAIT and
-    /// WAITAOF refuse it. See docs/reference/calls.md.
+    /// WAITAOF refuse it. See docs/commands.md.
     [[nodiscard]] command apart() const& { return command{*this}.kept_apart(); }
     [[nodiscard]] command apart() && { return std::move(kept_apart()); }
 

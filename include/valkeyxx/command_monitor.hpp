@@ -7,7 +7,7 @@
 //   }
 //
 // MONITOR slows a server down, and shows the arguments of all commands except passwords. See
-// docs/reference/pubsub.md.
+// docs/pubsub.md.
 #pragma once
 
 #include <chrono>

@@ -30,7 +30,7 @@ class sentinel_link;
 
 /// Whether the client repeats a command whose reply was lost.
 enum class repeat_policy : std::uint8_t {
-    /// the client repeats it only if that is safe, as for GET and most SET (see docs/reference/guarantees.md). Other
+    /// the client repeats it only if that is safe, as for GET and most SET (see docs/errors.md). Other
     /// commands fail with `connection_lost`, and `may_have_run()` is true.
     at_most_once,
     /// the client repeats it even if that is not safe, so a counter may count twice. In a session, it repeats only the
@@ -38,7 +38,7 @@ enum class repeat_policy : std::uint8_t {
     at_least_once,
     /// the client repeats it until it has a reply, and the server runs it only once. SET and similar writes get this
     /// protection only if they are confirmed or have `exactly_once()`. Commands that cannot get it, such as those that
-    /// block, are treated as with `at_most_once`. See docs/reference/exactly-once.md.
+    /// block, are treated as with `at_most_once`. See docs/durable-writes.md.
     exactly_once,
 };
 
@@ -76,7 +76,7 @@ enum class down_policy : std::uint8_t {
 /// `config::read_own_writes`. Nodes that are slow, down, loading or disconnected from their primary are not used until
 /// they have recovered, nor is a replica that is far behind another one. If no node that the policy allows is
 /// available, the primary answers. If the primary is down too, a replica that is disconnected from it answers. See
-/// docs/reference/replicas.md.
+/// docs/replicas.md.
 enum class read_from : std::uint8_t {
     primary,         ///< the primary only: reads see earlier writes
     prefer_replica,  ///< the replicas in turn; the primary if no replica is available
@@ -180,7 +180,7 @@ struct config {
     int protocol = 3;
 
     /// While many threads keep a synchronous client at full load, a thread of the client does the I/O for all of them.
-    /// Otherwise the calling threads do it. See docs/reference/threads.md.
+    /// Otherwise the calling threads do it. See docs/threads.md.
     /// URL: io_thread=yes|no
     bool io_thread = true;
     /// While a node is busy, commands that callbacks start may wait briefly, so that more of them share one write to
@@ -189,7 +189,7 @@ struct config {
     bool delay_writes = true;
     /// The number of event loops of an asynchronous client, from 1 to 64. Each has a thread, connections and slots of
     /// its own, so that the client can use more than one core. A client that uses your `io_context` must have 1.
-    /// Synchronous clients ignore this option. See docs/reference/threads.md.
+    /// Synchronous clients ignore this option. See docs/threads.md.
     /// URL: lanes
     std::size_t lanes = 1;
 
@@ -279,10 +279,10 @@ struct config {
     /// URL: max_bytes_in_flight_per_shard
     std::size_t max_bytes_in_flight_per_shard = 0;
     /// Once a node answers too late, the client sends it only as many commands as it can answer in time. The others
-    /// wait, or fail early with `timed_out` and have not run. See docs/reference/outages.md.
+    /// wait, or fail early with `timed_out` and have not run. See docs/errors.md.
     /// URL: limit_by_latency=yes|no
     bool limit_by_latency = true;
-    /// What happens to commands for a shard that is known to be down. See docs/reference/outages.md.
+    /// What happens to commands for a shard that is known to be down. See docs/errors.md.
     /// URL: when_down=wait|fail
     down_policy when_down = down_policy::wait;
     /// The maximum size of a reply, in bytes as received. If a reply is larger, the client discards it, and the command
@@ -371,7 +371,7 @@ struct config {
 
     /// The client sends a PING on connections with subscriptions twice in this time. If nothing arrives on such a
     /// connection for this long, its subscriptions move to another node, provided that one can serve them: see
-    /// [gaps](pubsub.md#gaps). At least 2 ms.
+    /// gaps (docs/pubsub.md). At least 2 ms.
     /// URL: subscription_timeout
     std::chrono::milliseconds subscription_timeout{2000};
     /// The connections on which Pub/Sub messages arrive. A subscriber with `overflow::wait` or use_node() always has

@@ -78,7 +78,7 @@ class basic_lock {
 /// A lock with a limited lease. The owner is the object that has set the key `name` to its own random token.
 ///
 /// Release and extension compare the token on the server, so they never affect the lock of another owner. Each call
-/// has a time limit, also in an outage. docs/reference/locks.md has these times, and what holds in a failover.
+/// has a time limit, also in an outage. docs/locks.md has these times, and what holds in a failover.
 ///
 /// Only one thread may use it at a time. Its client must not be moved or destroyed while it exists.
 class lock : public basic_lock {

@@ -3,7 +3,7 @@
 //   config.watcher = std::make_shared<vk::log_observer>(
 //       [](const vk::log_record& r) { std::clog << vk::to_logfmt(r) << '\n'; });
 //
-// For another logger, use the fields of the record. docs/reference/metrics.md lists the events and their fields.
+// For another logger, use the fields of the record. docs/observing.md lists the events and their fields.
 #pragma once
 
 #include <chrono>

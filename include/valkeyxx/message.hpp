@@ -49,7 +49,7 @@ struct message {
     std::string payload = {};  ///< the message, which may contain any bytes; for `refused` and `ended`, the reason
     endpoint node = {};        ///< the node that sent it; the host is empty if no node is involved
     /// For gap and gap_began: the start of the time in which messages may be missing. It can be some seconds before the
-    /// subscription was lost: see docs/reference/pubsub.md.
+    /// subscription was lost: see docs/pubsub.md.
     clock::time_point from{};
     clock::time_point to{};  ///< gap: when the subscription was confirmed again, or the last message dropped
     /// For gap and gap_began: the subscription was not interrupted, but the subscriber's queue has dropped messages.
@@ -60,7 +60,7 @@ struct message {
 
 /// What happens if messages arrive faster than a subscriber takes them and its queue is full. Before it applies the
 /// policy, the client stops reading for a short time, so a subscriber that does nothing else loses no messages: see
-/// docs/reference/pubsub.md.
+/// docs/pubsub.md.
 enum class overflow : std::uint8_t {
     drop_oldest,  ///< keep the newest messages
     drop_newest,  ///< keep the oldest messages

@@ -1,4 +1,4 @@
-// Metrics of clients for Prometheus. docs/reference/metrics.md lists them.
+// Metrics of clients for Prometheus. docs/observing.md lists them.
 //
 //   auto metrics = std::make_shared<vk::metrics>();
 //   config.watcher = metrics;

@@ -108,7 +108,7 @@ enum class log_level : std::uint8_t {
     error,    ///< problems that affect callers: failed commands, slots that are not served
 };
 
-/// An event without a function of its own in `observer`. docs/reference/metrics.md lists the names.
+/// An event without a function of its own in `observer`. docs/observing.md lists the names.
 struct client_event {
     std::string_view name;  ///< such as "messages_dropped"
     log_level level = log_level::info;

@@ -56,7 +56,7 @@ class waiting_scan {
 
 /// The results of a scan as an input range, one item or one page at a time. Items that exist during the whole scan are
 /// returned at least once, even if the topology changes. Items that are added or removed during the scan may or may not
-/// be returned. See docs/reference/scans-and-locks.md.
+/// be returned. See docs/scans.md.
 ///
 /// Each step takes at most `config::command_timeout`, and as long again each time that it has to wait for another node
 /// to take over. After an error, the next call continues the scan. Only one thread may use the scan, and the client

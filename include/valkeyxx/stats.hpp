@@ -42,7 +42,7 @@ struct stats {
     std::uint64_t refreshes = 0;    ///< topology refreshes
     std::uint64_t connects = 0;     ///< connections that became ready
     std::uint64_t disconnects = 0;  ///< connections that broke or could not be established
-    std::uint64_t exceptions = 0;   ///< exceptions of config::watcher and other user code (docs/reference/threads.md)
+    std::uint64_t exceptions = 0;   ///< exceptions of config::watcher and other user code (docs/threads.md)
     std::uint64_t under_way = 0;    ///< current number of commands that have not finished
     /// Current number of commands that wait until the limits of the client or the shard admit them (see
     /// `full_policy::wait`). They do not count as `under_way`.
@@ -61,7 +61,7 @@ enum class node_role : std::uint8_t {
 /// "none", "primary", "replica", "sentinel".
 std::string_view to_string(node_role role) noexcept;
 
-/// How a node is doing, as a client sees it. docs/reference/outages.md says what the client does in each state.
+/// How a node is doing, as a client sees it. docs/errors.md says what the client does in each state.
 enum class node_state : std::uint8_t {
     healthy,      ///< nothing is known to be wrong, also if the client has not used it
     slow,         ///< it answers too late, or has been silent for config::suspect_after

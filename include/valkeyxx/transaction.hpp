@@ -33,7 +33,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
 /// connection that ordinary commands share. The whole transaction follows redirects.
 ///
 /// If the connection breaks before EXEC was sent, nothing has run, and the client retries. If it breaks later, the
-/// client retries only a transaction that is safe to repeat (docs/reference/guarantees.md); others fail, and
+/// client retries only a transaction that is safe to repeat (docs/errors.md); others fail, and
 /// `may_have_run()` is true.
 ///
 /// If the server refuses to queue a command, no command runs. A command that fails when it runs (WRONGTYPE) does not

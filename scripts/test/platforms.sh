@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `make platforms`: builds valkeyxx for each platform in docs/reference/platforms.md, runs what can run here, and
+# `make platforms`: builds valkeyxx for each platform in docs/platforms.md, runs what can run here, and
 # prints what passed. The exit code is 0 if everything did. It runs on Debian 12 for x86-64.
 #
 #   scripts/test/platforms.sh [NAME...]     only those whose names begin so, such as windows or posix

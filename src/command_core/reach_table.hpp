@@ -1,4 +1,4 @@
-// Which nodes each command concerns. table.cpp puts this into the command table; docs/reference/calls.md has what
+// Which nodes each command concerns. table.cpp puts this into the command table; docs/commands.md has what
 // follows from it in each layout.
 //
 // The servers' tips say only a part of it, and nothing about replicas outside a cluster. So each command without keys

@@ -18,7 +18,7 @@ struct option_rule {
     std::string_view note;  // for a refusal: what to do instead
 };
 
-// scripts/generate/gen_call_options.py makes the table of docs/reference/calls.md from the next two.
+// scripts/generate/gen_call_options.py makes the table of docs/commands.md from the next two.
 constexpr auto option_names =
     std::to_array<std::string_view>({"within()", "read()", "at_most_stale()", "repeatable()", "exactly_once()",
                                      "exactly_once(name)", "retry()", "confirmed_by()", "apart()", "cached()"});

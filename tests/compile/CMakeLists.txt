@@ -73,7 +73,7 @@ valkeyxx_structure_test(named_decision ${tested_decision})
 valkeyxx_structure_test(unnamed_decision ${tested_decision} -DVALKEYXX_WRONG)
 set_tests_properties(structure.unnamed_decision PROPERTIES PASS_REGULAR_EXPRESSION "also true for a refusal")
 
-# The code that docs/guide/coming-from.md compares. A file leaves out the half of the other library if that is not installed.
+# The code that docs/porting.md compares. A file leaves out the half of the other library if that is not installed.
 file(GLOB coming_from CONFIGURE_DEPENDS coming_from/*.cpp)
 add_library(valkeyxx_coming_from OBJECT ${coming_from})
 target_link_libraries(valkeyxx_coming_from PRIVATE valkeyxx)

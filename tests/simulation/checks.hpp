@@ -39,7 +39,7 @@ struct expected_counts {
     std::size_t most = 0;
     std::size_t commands = 0;  ///< `most` without the requests that the client sends in the place of others
 };
-/// How many requests the client may count for this command (docs/reference/threads.md).
+/// How many requests the client may count for this command (docs/threads.md).
 std::size_t most_counted(const world& w, command_number n);
 /// After each event.
 void check_counts(world& w, const stats& now, const expected_counts& expected);

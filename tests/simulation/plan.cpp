@@ -48,7 +48,7 @@ void draw_cluster(plan& p, dice& random) {
     p.remapped = random.percent(15);
 }
 
-// What the client can do without (docs/reference/security.md).
+// What the client can do without (docs/security.md).
 void draw_rights(plan& p, dice& random) {
     if (!random.percent(15)) return;
     for (const char* name :

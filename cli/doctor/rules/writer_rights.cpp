@@ -6,7 +6,7 @@ namespace valkeyxx::cli::health {
 
 namespace {
 
-// An example of each command, as in the table "Rights" of docs/reference/exactly-once.md.
+// An example of each command, as in the table "Rights" of docs/security.md.
 std::vector<question> commands_of(const promise& made) {
     std::vector<question> all;
     if (made.most_confirmations() > 0) all = {{"wait", "1", "1"}, {"info", "replication"}};

@@ -5,7 +5,7 @@
 //   database.rename(7, "Ada");
 //   names.invalidate("name:7");
 //
-// See docs/reference/cache-aside.md.
+// See docs/cache-aside.md.
 #pragma once
 
 #include <exception>

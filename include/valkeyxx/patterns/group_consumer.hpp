@@ -3,7 +3,7 @@
 //   vk::group_consumer consumer{cluster, "mail", "senders"};
 //   consumer.run([](const vk::job& job) { send_mail(job.field("to").value()); });   // until consumer.stop()
 //
-// See docs/reference/stream-consumer.md.
+// See docs/stream-consumer.md.
 #pragma once
 
 #include <chrono>

@@ -72,7 +72,7 @@ struct limiter_state;
 }
 
 /// A token bucket for each subject, such as a user or an address, on the server and by its clock. Limiters with the
-/// same name, rate and burst share their buckets. docs/reference/rate-limiter.md says what holds in a failover.
+/// same name, rate and burst share their buckets. docs/rate-limiter.md says what holds in a failover.
 ///
 /// Thread-safe. Its client must not be moved or destroyed while it exists.
 class rate_limiter {

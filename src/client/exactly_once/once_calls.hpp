@@ -63,7 +63,7 @@ class once_calls {
     [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
     /// The reason for tell_unsupported() in that case.
     static constexpr const char* no_right =
-        "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
+        "the server refuses its record: allow what docs/security.md lists under Rights";
 
     /// Why a transaction whose record is optional does without it; nullptr: it asks for one.
     [[nodiscard]] const char* obstacle_for_transactions(std::uint16_t slot) const noexcept;

@@ -1,4 +1,4 @@
-// The scripts by which a server runs commands once, however often it receives them. docs/reference/exactly-once.md
+// The scripts by which a server runs commands once, however often it receives them. Decision 025
 // describes the protocol.
 //
 // Beside the keys of the commands, in the same slot, the server keeps a record: the number of the last request that

@@ -1,5 +1,5 @@
 // The command of a rate limiter, and the meaning of its reply. Its key is a stored format: see
-// docs/reference/rate-limiter.md.
+// docs/compatibility.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The rules of order between two calls that share a sequence. docs/reference/guarantees.md has what they promise.
+// The rules of order between two calls that share a sequence. docs/guarantees.md has what they promise.
 #pragma once
 
 #include <cstdint>

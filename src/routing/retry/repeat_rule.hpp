@@ -1,6 +1,6 @@
 // Which commands may run again after their connection was lost without a reply. Commands that are harmless alone may
 // not be so together. So the decision is made for everything that a caller has sent for a slot:
-// docs/reference/guarantees.md has the rules.
+// docs/errors.md has the rules.
 #pragma once
 
 #include <cstdint>

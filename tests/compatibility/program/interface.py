@@ -253,7 +253,7 @@ def as_text(facts: Facts) -> str:
     return "{\n" + ",\n".join(f' "{name}": {{\n{part}\n }}' for name, part in zip(facts, parts)) + "\n}"
 
 
-# Corrections that docs/reference/upgrading.md tells of.
+# Corrections that docs/upgrading.md tells of.
 CORRECTED: set[str] = set()
 
 

@@ -1,5 +1,5 @@
 // Boost.Redis and valkeyxx side by side, for
-// docs/guide/coming-from.md.
+// docs/porting.md.
 // NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
 // code, and the compiler would warn of that
 #include <cstdint>

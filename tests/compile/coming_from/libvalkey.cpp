@@ -1,5 +1,5 @@
 // A cluster with libvalkey and with valkeyxx, for
-// docs/guide/coming-from.md. hiredis.cpp has the code for a
+// docs/porting.md. hiredis.cpp has the code for a
 // single server, which is the same for libvalkey except for
 // the names.
 // NOLINTBEGIN(misc-use-internal-linkage): nothing uses this

@@ -1,5 +1,5 @@
 // The code of valkeyxx beside that of valkey-py in
-// docs/guide/coming-from.md.
+// docs/porting.md.
 // NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
 // code, and the compiler would warn of that
 #include <chrono>

@@ -1,4 +1,4 @@
-// What docs/reference/threads.md says of ends: whatever is closed or destroyed, and when, each call ends once and none
+// What docs/threads.md says of ends: whatever is closed or destroyed, and when, each call ends once and none
 // later.
 #include <gtest/gtest.h>
 

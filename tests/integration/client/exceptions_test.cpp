@@ -1,4 +1,4 @@
-// What becomes of exceptions that the user's own functions throw: the table of docs/reference/threads.md.
+// What becomes of exceptions that the user's own functions throw: the table of docs/threads.md.
 #include <gtest/gtest.h>
 
 #include <atomic>

@@ -1,4 +1,4 @@
-// What docs/reference/guarantees.md promises about commands whose reply is lost, whose slot moves, or whose connection
+// What docs/guarantees.md promises about commands whose reply is lost, whose slot moves, or whose connection
 // is stuck.
 #include <gtest/gtest.h>
 

@@ -55,7 +55,7 @@ std::vector<words> variants_of(std::string_view sample, std::uint16_t port) {
     return all;
 }
 
-// What docs/reference/exactly-once.md lists as not supported.
+// What docs/durable-writes.md lists as not supported.
 bool runs_at_most_once(const words& command, form how) {
     const listed_command& entry = entry_of(command);
     const bool blocks = entry.has(command_flags::blocking) && !command[0].starts_with("XREAD");

@@ -32,7 +32,7 @@ void check_confirmed_write(stage& s, const call_record& r, int wanted) {
     }
 }
 
-// With several callers, WAIT may count the write of another one (calls.md).
+// With several callers, WAIT may count the write of another one (durable-writes.md).
 void check_own_wait(stage& s, const call_record& wait) {
     if (s.plan.callers != 1 || !wait.succeeded() || wait.reply == "0") return;
     s.found.check(law::confirmation);

@@ -34,7 +34,7 @@ struct failed_call {
     [[nodiscard]] time_point known_since() const noexcept {
         return last_success != nullptr ? last_success->started : scheduler::start;
     }
-    /// Whether the client may send it again when its reply is lost (guarantees.md).
+    /// Whether the client may send it again when its reply is lost (errors.md).
     [[nodiscard]] bool may_be_repeated() const;
     /// Whether the client tries again when it has not run.
     [[nodiscard]] bool has_retries() const;

@@ -44,7 +44,7 @@ duration time_needed(const failed_call& f, bool is_first, bool is_far) {
     return time;
 }
 
-// Until when the client may still wait for its next attempt after a period of trouble (outages.md).
+// Until when the client may still wait for its next attempt after a period of trouble (errors.md).
 time_point end_of(const failed_call& f, const period& p) {
     if (p.to == time_point::max() ||
         (p.what & (refusing | down | broken | changing | no_new_connections | delays)) == 0)

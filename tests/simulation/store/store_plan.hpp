@@ -30,7 +30,7 @@ struct store_plan {
     left_out without = left_out::nothing;
 };
 
-/// Draws only faults that keep the conditions of the store in docs/guide/failures.md.
+/// Draws only faults that keep the conditions of the store in docs/durable-writes.md.
 /// @param profile  the name of the only fault; empty: all
 store_plan make_store_plan(std::uint64_t seed, const std::string& profile, left_out without);
 

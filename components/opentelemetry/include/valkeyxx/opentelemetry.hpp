@@ -1,4 +1,4 @@
-// Traces and metrics of clients for OpenTelemetry, by its conventions for databases. docs/reference/metrics.md lists
+// Traces and metrics of clients for OpenTelemetry, by its conventions for databases. docs/observing.md lists
 // them.
 //
 //   config.watcher = std::make_shared<vk::opentelemetry_observer>();

@@ -77,7 +77,7 @@ void subscriber_access::pass_on() const {
 
 void subscriber_access::leave_to_loop() const noexcept {
     const auto engine = state_->owner();
-    if (!engine) std::terminate();  // in a forked child: see docs/reference/threads.md
+    if (!engine) std::terminate();  // in a forked child: see docs/threads.md
     engine->turns().leave_to_loop(std::current_exception());
 }
 
