@@ -82,9 +82,19 @@ class Reading(unittest.TestCase):
         self.assertEqual(kind.members[6].comment, "one\ntwo")
 
     def test_what_it_does_not_know_is_an_error(self):
-        for text in ("struct s {", "int a)", "int a, b;", "int a"):
+        for text in ("struct s {", "int a)", "int a, b;", "int a", "typedef int a;", "namespace a = b;",
+                     'extern "C" { void f(); } void g();', "MACRO(a) void f();", "struct s {} a;"):
             with self.subTest(text), self.assertRaisesRegex(reader.Unreadable, "line 1"):
                 reader.read(text)
+
+    def test_comment_that_would_be_lost_or_misplaced_is_an_error(self):
+        for text in ("struct s { int a; /// A.\n};", "/// A.\n\nint a;", "struct s { ///< a\nint a; };",
+                     "template <class T> /// A.\nvoid f();", "/** A. */ int a;"):
+            with self.subTest(text), self.assertRaisesRegex(reader.Unreadable, "line 1: .*comment"):
+                reader.read(text)
+
+    def test_extern_variable(self):
+        self.assertEqual([each.name for each in reader.read("extern int a; extern template class b<int>;")], ["a"])
 
 
 class Pages(InFolder):
@@ -108,6 +118,15 @@ class Pages(InFolder):
             };""")
         self.assertNotIn("secret", text.lower())
         self.assertIn("### box::add", text)
+
+    def test_deleted_function_keeps_its_advice(self):
+        text = self.page("void f(char) = delete;  // write a string\n// Secret.\nvoid g();  // secret")
+        self.assertIn("void f(char) = delete;  // write a string\n", text)
+        self.assertNotIn("secret", text.lower())
+
+    def test_each_component_has_pages(self):
+        self.write({"box.hpp": header(BOX)}, "components/new/include/valkeyxx")
+        self.assertIn("box.md", gen_api.pages(self.root))
 
     def test_member_may_be_called_like_an_internal_type(self):
         self.assertIn("### box::free_memory", self.page("struct box { void free_memory(); };"))
@@ -186,7 +205,7 @@ class Pages(InFolder):
 @unittest.skipUnless(shutil.which("doxygen"), "needs Doxygen")
 class RealHeaders(InFolder):
     def names_by_doxygen(self):
-        folders = " ".join(f'"{gen_api.ROOT / folder}"' for folder in public.INCLUDES)
+        folders = " ".join(f'"{folder}"' for folder in public.include_folders(gen_api.ROOT))
         settings = (f"INPUT = {folders}\nRECURSIVE = YES\nEXTRACT_ALL = YES\nGENERATE_XML = YES\n"
                     "XML_PROGRAMLISTING = NO\nGENERATE_HTML = NO\nGENERATE_LATEX = NO\n")
         subprocess.run(["doxygen", "-"], input=settings, text=True, cwd=self.root, check=True, capture_output=True)
@@ -204,7 +223,7 @@ class RealHeaders(InFolder):
             yield from self.names_by_reader(each.members, name if each.name else scope)
 
     def test_reader_finds_each_name_that_doxygen_finds(self):
-        files = [file for folder in public.INCLUDES for file in (gen_api.ROOT / folder).rglob("*.hpp")]
+        files = [file for folder in public.include_folders(gen_api.ROOT) for file in folder.rglob("*.hpp")]
         found = {name for file in files for name in self.names_by_reader(reader.read(file.read_text()), "")}
         expected = {(scope, name) for scope, name in self.names_by_doxygen()
                     if name.isidentifier() and not public.INTERNAL_NAMESPACES.intersection(scope.split("::"))}

@@ -29,6 +29,10 @@ def lines_of(declaration: Declaration) -> Iterator[str]:
         yield line
 
 
+def code_of(declaration: Declaration) -> str:
+    return "  ".join(filter(None, ("\n".join(lines_of(declaration)), declaration.advice)))
+
+
 def break_points(line: str) -> list[int]:
     """Those outside of template arguments, if there are any."""
     ends = [found.end() for found in re.finditer(r"(?:,| &&| \|\|)(?= )", line[:WIDTH])]
@@ -65,7 +69,7 @@ class HeaderPage:
     def section(self, section: Section, level: str) -> Iterator[str]:
         yield f"{level} {section.title}"
         for paragraph in section.paragraphs:
-            yield code_block("\n".join(line for each in paragraph for line in lines_of(each)))
+            yield code_block("\n".join(map(code_of, paragraph)))
             yield from self.prose(section, paragraph).blocks(sentence(paragraph[0].comment))
         yield self.other_overloads(section)
         yield self.listed(section)

@@ -9,7 +9,7 @@ from pathlib import Path
 from . import reader
 from .reader import Declaration
 
-INCLUDES = ("include/valkeyxx", "components/testing/include/valkeyxx", "components/opentelemetry/include/valkeyxx")
+INCLUDES = ("include/valkeyxx", "components/*/include/valkeyxx")
 INTERNAL_NAMESPACES = {"detail", "clients", "resp"}
 # What C++ lets users reach although it is not for them. A function that takes or returns one of these is left out too.
 INTERNAL_NAMES = {"command_facts", "command_id", "encoded_command", "free_memory", "handling", "key_route",
@@ -94,10 +94,14 @@ def read_header(file: Path, path: str) -> Header:
     return Header(path, reader.introduction(text), re.findall(r"#include <valkeyxx/(\S+)>", text), declarations)
 
 
+def include_folders(root: Path) -> list[Path]:
+    return [folder for pattern in INCLUDES for folder in root.glob(pattern)]
+
+
 def read_api(root: Path) -> Api:
     api, adopted = Api(), list[Declaration]()
-    files = {file.relative_to(root / folder).as_posix(): file
-             for folder in INCLUDES for file in (root / folder).rglob("*.hpp")}
+    files = {file.relative_to(folder).as_posix(): file
+             for folder in include_folders(root) for file in folder.rglob("*.hpp")}
     for path, file in sorted(files.items()):
         header = read_header(file, path)
         api.bases.update({each.name: each.bases for each in header.declarations if each.bases and not each.arguments})

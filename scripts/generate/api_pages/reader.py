@@ -45,6 +45,7 @@ class Declaration:
     name: str
     code: str  # without a body
     comment: str = ""
+    advice: str = ""  # the `//` comment behind a deleted function, which compilers show too
     follows: bool = False  # stands directly below the one before, whose comment may be meant for both
     is_public: bool = True
     arguments: str = ""  # of a specialization, with the angle brackets
@@ -126,6 +127,12 @@ class Reader:
     def __init__(self, text: str) -> None:
         self.text = text
 
+    def error(self, token: Token, problem: str) -> Unreadable:
+        return Unreadable(f"line {line_at(self.text, token.begin)}: {problem}")
+
+    def unknown(self, head: list[Token]) -> Unreadable:
+        return self.error(head[0], f"what does this declare? {self.code(head)}")
+
     def code(self, tokens: list[Token]) -> str:
         """In one line, without comments."""
         written = self.text[tokens[0].begin:tokens[-1].end] if tokens else ""
@@ -139,10 +146,18 @@ class Reader:
         last: Declaration | None = None
         while at < len(tokens):
             token = tokens[at]
-            if token.text.startswith("///<") and last:
+            if token.text.startswith(("/**", "/*!", "//!")):
+                raise self.error(token, "only /// comments are shown")
+            if token.text.startswith("///<"):
+                if not last:
+                    raise self.error(token, "a ///< comment that follows no declaration")
                 last.comment = f"{last.comment}\n{token.text[4:].strip()}".strip()
             elif token.text.startswith("///"):
+                if not re.match(r"\n *[^\s}]", self.text[token.end:]):
+                    raise self.error(token, "a /// comment without a declaration directly below it")
                 comment.append(token.text[3:].removeprefix(" "))
+            elif last and last.code.endswith("= delete") and re.match(" +//", self.text[end_of_last:token.end]):
+                last.advice = token.text
             elif token.text in ("public", "protected", "private"):
                 is_public, last = token.text == "public", None
             elif token.is_code and token.text not in (":", ";"):
@@ -170,14 +185,20 @@ class Reader:
                 return [*head, token], at
             if token.is_code:
                 head.append(token)
+            elif token.text.startswith("///"):
+                raise self.error(token, "a /// comment inside a declaration")
         if last == ";":
-            raise Unreadable(f"line {line_at(self.text, head[0].begin)}: a declaration without an end")
+            raise self.error(head[0], "a declaration without an end")
         return head, at
 
     def read(self, head: list[Token]) -> Declaration | None:
         words = [token.text for token in head]
-        if words[0] in ("static_assert", "extern") or words[:2] == ["using", "namespace"]:
+        if words[0] == "static_assert" or words[:2] in (["using", "namespace"], ["extern", "template"]):
             return None
+        is_macro = re.fullmatch(r"[A-Z][A-Z\d_]+", words[0]) and words[1:2] == ["("]
+        if is_macro or words[0] == "typedef" or words[:2] == ["extern", '"C"'] or (
+                "namespace" in words and words[-1] != "{"):
+            raise self.unknown(head)
         if "namespace" in words:
             name = self.code(head[words.index("namespace") + 1:-1])
             return Declaration("namespace", name, "", members=list(self.scope(head[-1].inside, "namespace")))
@@ -210,6 +231,8 @@ class Reader:
     def type(self, head: list[Token], keyword: int) -> Declaration:
         words = [token.text for token in head]
         body = words.index("{", keyword) if "{" in words[keyword:] else len(head)
+        if body < len(head) - 1:  # also declares a variable
+            raise self.unknown(head)
         colon = words.index(":") if ":" in words else body
         named = [token for token in head[keyword + 1:colon] if token.text not in ("[", "final", "class")]
         arguments = self.code([named.pop()]) if named and named[-1].text == "<>" else ""
@@ -227,7 +250,7 @@ class Reader:
         end = next((at for at, token in enumerate(head) if token.text in ("=", "{", ":")), len(head))
         names = [at for at in range(end) if head[at].is_word]
         if len(names) < 2 or any(token.text == "," for token in head):
-            raise Unreadable(f"line {line_at(self.text, head[0].begin)}: what does this declare? {self.code(head)}")
+            raise self.unknown(head)
         begin = names[-1]
         while head[begin - 1].text == "::":
             begin -= 2
