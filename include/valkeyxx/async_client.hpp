@@ -64,13 +64,13 @@ class scan_operation;
 /// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
 /// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key, also
 /// in a failover. Unless they take effect exactly once, they can overtake each other while their slot moves, or if a
-/// server refuses one: see docs/guarantees.md.
+/// server refuses one: see docs/guarantees.md#order.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
-/// docs/errors.md. For the executor and allocator of a handler, see docs/async.md.
+/// docs/errors.md#cancel-a-call. For the executor and allocator of a handler, see docs/async.md.
 ///
 /// With `config::lanes`, the client has several event loops with a thread each, and callbacks can run at the same time:
-/// see docs/threads.md.
+/// see docs/threads.md#use-more-than-one-core.
 ///
 /// In a forked child process, all calls fail with `after_fork`, and callbacks run before the call returns
 /// (docs/threads.md).
@@ -137,6 +137,7 @@ class async_client {
         }
     }
 
+    /// The same on the nodes that `to` selects.
     template <class R, class Handler>
     auto try_execute(command<R> c, target to, Handler&& handler) {
         if constexpr (detail::callback<std::decay_t<Handler>, result<R>>) {
@@ -256,6 +257,7 @@ class async_client {
     [[nodiscard]] int confirmed_by() const;
     /// Fails with `client_closed` or `after_fork` if all calls do. Asks no server.
     result<void> usable() const;
+    /// A copy of the counters of the client, for all its lanes together. Asks no server.
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.
     [[nodiscard]] std::vector<node_stats> node_statistics() const;

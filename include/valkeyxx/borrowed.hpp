@@ -23,7 +23,7 @@ namespace valkeyxx {
 /// must exist, and must not change, from the start of each call to its result. After that the client never reads it.
 /// For other elements than bytes, use std::as_bytes().
 ///
-/// Transactions and exactly-once writes copy it nevertheless: see docs/commands.md.
+/// Transactions and exactly-once writes copy it nevertheless: see docs/commands.md#send-and-read-large-values.
 class borrowed {
   public:
     explicit borrowed(std::string_view text) noexcept : text_{text} {}
@@ -84,6 +84,7 @@ template <class R = value, std::convertible_to<std::string_view> Name, class... 
 // These are templates, so that a braced list still means an `argument`.
 namespace commands {
 
+/// As the commands of the same name, but with a `borrowed` value.
 template <std::same_as<borrowed> Borrowed>
 [[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, const set_options& options = {}) {
     return detail::with_borrowed(commands::set(key, "", options), 2, bytes);

@@ -28,6 +28,7 @@ class cancel_source {
 
     /// Returns at once. A signal handler may call it.
     void cancel() const noexcept { *cancelled_ = true; }
+    /// Whether cancel() was called.
     [[nodiscard]] bool cancelled() const noexcept { return *cancelled_; }
 
   private:

@@ -237,6 +237,7 @@ class client {
     [[nodiscard]] int confirmed_by() const;
     /// Fails with `client_closed` or `after_fork` if all calls do. Asks no server.
     result<void> usable() const;
+    /// A copy of the counters of the client. Asks no server.
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.
     [[nodiscard]] std::vector<node_stats> node_statistics() const;

@@ -31,6 +31,7 @@ class cluster : public client {
     [[nodiscard]] std::optional<endpoint> node_for(std::string_view key) const;
     /// All nodes of the known topology; empty before the first command. See topology() for the shards they belong to.
     [[nodiscard]] std::vector<node_info> nodes() const { return topology()->nodes(); }
+    /// As nodes(), but only those with this role.
     [[nodiscard]] std::vector<node_info> primaries() const { return topology()->primaries(); }
     [[nodiscard]] std::vector<node_info> replicas() const { return topology()->replicas(); }
     /// The node with this address or ID, as far as the topology is known; nullopt if there is none.

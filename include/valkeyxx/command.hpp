@@ -378,7 +378,7 @@ class [[nodiscard]] command {
     ///
     /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument` if the
     /// client is synchronous, and otherwise applies to the whole chunk. The reply is not stored in the cache. WAIT and
-    /// WAITAOF refuse it. See docs/commands.md.
+    /// WAITAOF refuse it. See docs/commands.md#keep-a-large-transfer-from-delaying-other-calls.
     [[nodiscard]] command apart() const& { return command{*this}.kept_apart(); }
     [[nodiscard]] command apart() && { return std::move(kept_apart()); }
 

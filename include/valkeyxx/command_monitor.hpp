@@ -7,7 +7,7 @@
 //   }
 //
 // MONITOR slows a server down, and shows the arguments of all commands except passwords. See
-// docs/pubsub.md.
+// docs/pubsub.md#monitor-commands.
 #pragma once
 
 #include <chrono>
@@ -57,6 +57,7 @@ struct monitored_command {
     /// For gap and gap_began: the connection was not lost, but the monitor's queue has dropped commands.
     bool queue_was_full = false;
 
+    /// False for events, such as a gap.
     [[nodiscard]] bool is_command() const noexcept { return what == monitor_event::command; }
 };
 

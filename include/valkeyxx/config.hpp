@@ -142,7 +142,7 @@ struct config {
     std::optional<tls_options> sentinel_tls = {};
     /// The proxy through which the client connects to all servers and sentinels: `"socks5://host:port"` or
     /// `"http://host:port"`, with `user:password@` before the host if the proxy requires that. The proxy looks up host
-    /// names. See docs/services.md.
+    /// names. See docs/services.md#socks5-and-http-proxies.
     /// URL: proxy
     proxy_server proxy = {};
 
@@ -180,7 +180,7 @@ struct config {
     int protocol = 3;
 
     /// While many threads keep a synchronous client at full load, a thread of the client does the I/O for all of them.
-    /// Otherwise the calling threads do it. See docs/threads.md.
+    /// Otherwise the calling threads do it.
     /// URL: io_thread=yes|no
     bool io_thread = true;
     /// While a node is busy, commands that callbacks start may wait briefly, so that more of them share one write to
@@ -189,7 +189,7 @@ struct config {
     bool delay_writes = true;
     /// The number of event loops of an asynchronous client, from 1 to 64. Each has a thread, connections and slots of
     /// its own, so that the client can use more than one core. A client that uses your `io_context` must have 1.
-    /// Synchronous clients ignore this option. See docs/threads.md.
+    /// Synchronous clients ignore this option. See docs/threads.md#use-more-than-one-core.
     /// URL: lanes
     std::size_t lanes = 1;
 
@@ -279,7 +279,7 @@ struct config {
     /// URL: max_bytes_in_flight_per_shard
     std::size_t max_bytes_in_flight_per_shard = 0;
     /// Once a node answers too late, the client sends it only as many commands as it can answer in time. The others
-    /// wait, or fail early with `timed_out` and have not run. See docs/errors.md.
+    /// wait, or fail early with `timed_out` and have not run. See docs/errors.md#an-overloaded-server.
     /// URL: limit_by_latency=yes|no
     bool limit_by_latency = true;
     /// What happens to commands for a shard that is known to be down. See docs/errors.md.
@@ -371,7 +371,7 @@ struct config {
 
     /// The client sends a PING on connections with subscriptions twice in this time. If nothing arrives on such a
     /// connection for this long, its subscriptions move to another node, provided that one can serve them: see
-    /// gaps (docs/pubsub.md). At least 2 ms.
+    /// docs/pubsub.md#notice-missed-messages. At least 2 ms.
     /// URL: subscription_timeout
     std::chrono::milliseconds subscription_timeout{2000};
     /// The connections on which Pub/Sub messages arrive. A subscriber with `overflow::wait` or use_node() always has

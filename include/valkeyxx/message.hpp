@@ -49,18 +49,19 @@ struct message {
     std::string payload = {};  ///< the message, which may contain any bytes; for `refused` and `ended`, the reason
     endpoint node = {};        ///< the node that sent it; the host is empty if no node is involved
     /// For gap and gap_began: the start of the time in which messages may be missing. It can be some seconds before the
-    /// subscription was lost: see docs/pubsub.md.
+    /// subscription was lost: see docs/pubsub.md#notice-missed-messages.
     clock::time_point from{};
     clock::time_point to{};  ///< gap: when the subscription was confirmed again, or the last message dropped
     /// For gap and gap_began: the subscription was not interrupted, but the subscriber's queue has dropped messages.
     bool queue_was_full = false;
 
+    /// False for events, such as `subscribed` or `gap`.
     [[nodiscard]] bool is_message() const noexcept { return what == message_kind::message; }
 };
 
 /// What happens if messages arrive faster than a subscriber takes them and its queue is full. Before it applies the
 /// policy, the client stops reading for a short time, so a subscriber that does nothing else loses no messages: see
-/// docs/pubsub.md.
+/// docs/pubsub.md#handle-a-slow-subscriber.
 enum class overflow : std::uint8_t {
     drop_oldest,  ///< keep the newest messages
     drop_newest,  ///< keep the oldest messages

@@ -63,6 +63,7 @@ struct sent_command {
 
 /// A command that will be sent once more. Its pointers are valid only during the call.
 struct repeated_command {
+    /// `moved` and `ask` are the redirects MOVED and ASK; `retry` follows an error or a lost connection.
     enum class cause : std::uint8_t { moved, ask, retry };
 
     void* started = nullptr;         ///< what command_started() returned
@@ -74,6 +75,7 @@ struct repeated_command {
 
 /// A command that has finished. Its pointers and views are valid only during the call.
 struct ended_command {
+    /// A command for several nodes is reported for each part and as a whole. To count calls, leave out `part`.
     enum class scope : std::uint8_t {
         one,      ///< a command for one node
         part,     ///< the part of a command for several nodes that one node ran
@@ -209,6 +211,7 @@ class observer {
     /// The sentinels have named another primary for the service, and its role is confirmed.
     virtual void primary_switched(std::string_view /*service*/, const endpoint& /*from*/, const endpoint& /*to*/) {}
 
+    /// A subscription was confirmed, refused or ended, or a gap in its messages has begun or ended.
     virtual void subscription_changed(const subscription_event& /*what*/) {}
 
     /// One WAIT has confirmed so many writes at this primary.

@@ -80,8 +80,10 @@ class async_sentinel : public async_client {
     template <std::convertible_to<std::string_view> Url>
     async_sentinel(boost::asio::io_context& loop, const Url& url) : async_sentinel{loop, parse_url(url).value()} {}
 
+    /// As sentinel::primary(): creates a client that follows the primary of the service.
     [[nodiscard]] async_client primary(std::string_view service = {}) const;
     [[nodiscard]] async_client primary(std::string_view service, const std::function<void(config&)>& change) const;
+    /// As sentinel::replica(): creates a client whose reads go to the replicas.
     [[nodiscard]] async_client replica(std::string_view service = {}) const;
     [[nodiscard]] async_client replica(std::string_view service, const std::function<void(config&)>& change) const;
 

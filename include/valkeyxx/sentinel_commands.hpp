@@ -100,6 +100,7 @@ struct sentinel_peer {
 [[nodiscard]] command<void> sentinel_flushconfig();
 /// The sentinel's own options whose names match the pattern.
 [[nodiscard]] command<std::unordered_map<std::string, std::string>> sentinel_config_get(std::string_view pattern);
+/// Changes one of the sentinel's own options. For those of a service, use sentinel_set().
 [[nodiscard]] command<void> sentinel_config_set(std::string_view option, const argument& value);
 /// The cached INFO output of the primary and the replicas, as the sentinel returns it.
 [[nodiscard]] command<value> sentinel_info_cache(std::string_view service);

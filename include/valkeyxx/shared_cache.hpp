@@ -17,7 +17,7 @@ struct shared_replies;
 }  // namespace clients
 
 /// A cache for `cache_options::shared`. All its clients must use the same servers, database and user. Thread-safe. See
-/// docs/cache.md.
+/// docs/cache.md#share-a-cache-between-clients.
 class shared_cache {
   public:
     /// The limits of the cache (`max_bytes`, `eviction` ...). Those in the configurations of its clients have no

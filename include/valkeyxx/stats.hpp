@@ -61,7 +61,7 @@ enum class node_role : std::uint8_t {
 /// "none", "primary", "replica", "sentinel".
 std::string_view to_string(node_role role) noexcept;
 
-/// How a node is doing, as a client sees it. docs/errors.md says what the client does in each state.
+/// How a node is doing, as a client sees it. See docs/errors.md#an-overloaded-server.
 enum class node_state : std::uint8_t {
     healthy,      ///< nothing is known to be wrong, also if the client has not used it
     slow,         ///< it answers too late, or has been silent for config::suspect_after

@@ -47,18 +47,22 @@ class basic_subscriber {
     basic_subscriber(basic_subscriber&&) noexcept;
     basic_subscriber& operator=(basic_subscriber&&) noexcept;
 
-    // These three have to be called before the first subscription; otherwise they throw `exception` with
-    // `invalid_argument`.
     /// The node for channels and patterns; the client does not move them to another one. They get only the keyspace
     /// notifications of that node. Shard channels and subscribe_keyspace() are not affected. Without it, the client
     /// chooses a node, and another one if it fails.
+    ///
+    /// Call it before the first subscription; otherwise it throws `exception` with `invalid_argument`.
     void use_node(const endpoint& node);
     /// `handler` gets what other handlers throw, and the message as they have left it. Without it, the exception leaves
     /// next() of a `subscriber`, or io_context::run().
+    ///
+    /// Call it before the first subscription; otherwise it throws `exception` with `invalid_argument`.
     void on_exception(std::function<void(std::exception_ptr, const message&)> handler);
     /// `handler` gets the pushes of other kinds (RESP3) that arrive on the subscriber's connections, for example of a
     /// module. The view is valid only during the call. It runs while the client holds its lock: it must be quick and
     /// must not call the client. Exceptions that it throws are counted in `stats::exceptions`.
+    ///
+    /// Call it before the first subscription; otherwise it throws `exception` with `invalid_argument`.
     void on_push(std::function<void(const endpoint& node, reply_view push)> handler);
 
     /// Subscribes to channels. In a cluster, messages arrive no matter which node they were published to, and
@@ -149,6 +153,7 @@ class basic_subscriber {
 
     /// True if there are subscriptions, or unsubscriptions that the server has not confirmed yet.
     [[nodiscard]] bool subscribed() const;
+    /// Of this subscriber, not of the others of its client.
     [[nodiscard]] subscriber_stats statistics() const;
     /// Ends all subscriptions; waiting calls fail with `client_closed`. No handler of messages runs after close() has
     /// returned: if one is running in another thread, close() waits for it, unless a callback or such a handler of the

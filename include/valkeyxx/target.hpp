@@ -94,18 +94,23 @@ struct target_access {
 [[nodiscard]] inline target on_replica() {
     return target{target::where::replica};
 }
+/// The node that gets commands without keys: see cluster::default_node().
 [[nodiscard]] inline target on_default_node() {
     return target{target::where::default_node};
 }
+/// Any primary or replica, chosen anew for each call. For a command with `at_most_stale()`, any primary.
 [[nodiscard]] inline target on_random_node() {
     return target{target::where::random_node};
 }
+/// Each primary and replica. For nodes that are left out, see docs/commands.md#commands-for-a-whole-cluster.
 [[nodiscard]] inline target on_all_nodes() {
     return target{target::where::all_nodes};
 }
+/// The primary of each shard.
 [[nodiscard]] inline target on_all_primaries() {
     return target{target::where::all_primaries};
 }
+/// The replicas of all shards, and no primary.
 [[nodiscard]] inline target on_all_replicas() {
     return target{target::where::all_replicas};
 }

@@ -20,6 +20,7 @@ class unix_time {
     constexpr unix_time(std::chrono::time_point<std::chrono::system_clock, Duration> t) noexcept
         : milliseconds_{whole(t.time_since_epoch())} {}
 
+    /// Since 1970.
     [[nodiscard]] constexpr std::int64_t milliseconds() const noexcept { return milliseconds_; }
 
     friend constexpr auto operator<=>(unix_time, unix_time) noexcept = default;

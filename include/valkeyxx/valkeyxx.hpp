@@ -1,5 +1,5 @@
 // The clients and the commands of the server. Asio, structures, codecs, modules, patterns and a few others have headers
-// of their own, which docs/installing.md lists.
+// of their own, which docs/reference/api/README.md lists.
 #pragma once
 
 #include <valkeyxx/async_client.hpp>

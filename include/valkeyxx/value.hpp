@@ -61,10 +61,12 @@ class reply_view {
     [[nodiscard]] value_kind kind() const noexcept { return node_->kind; }
     [[nodiscard]] bool is_null() const noexcept { return kind() == value_kind::null; }
     [[nodiscard]] bool is_error() const noexcept { return kind() == value_kind::error; }
+    /// A simple, bulk or verbatim string.
     [[nodiscard]] bool is_string() const noexcept {
         return kind() == value_kind::bulk_string || kind() == value_kind::simple_string ||
                kind() == value_kind::verbatim_string;
     }
+    /// An array, map, set or push.
     [[nodiscard]] bool is_aggregate() const noexcept { return kind() >= value_kind::array; }
 
     /// The text of a scalar as in the protocol: the bytes of a string, the digits of a number, "t" or "f", the message
@@ -83,6 +85,7 @@ class reply_view {
 
     /// The number of direct elements of an aggregate; a map counts keys and values separately. 0 for scalars.
     [[nodiscard]] std::size_t size() const noexcept { return is_aggregate() ? node_->size : 0; }
+    /// True for every scalar, also for a string that has text.
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
     /// The i-th element; takes O(i) steps. If there is none, a reply of the kind `error` that says so.
     [[nodiscard]] reply_view operator[](std::size_t i) const noexcept;
@@ -165,7 +168,8 @@ inline bool operator==(const value& a, const value& b) noexcept {
     return a.view() == b.view();
 }
 
-std::string to_cli_text(reply_view reply);  // see print.hpp
+/// See print.hpp.
+std::string to_cli_text(reply_view reply);
 
 /// Writes the reply as `to_cli_text` of print.hpp does: `"ada"`, `(integer) 3`, `(nil)`. For the bytes of a string,
 /// write `reply.text()`.

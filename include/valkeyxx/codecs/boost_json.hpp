@@ -24,6 +24,7 @@
 
 namespace valkeyxx {
 
+/// A base class for your `codec<T>`.
 template <class T>
 struct boost_json_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: infinity, NaN, or more than 128
@@ -34,6 +35,7 @@ struct boost_json_codec {
         check(document, 1);
         return boost::json::serialize(document);
     }
+    /// Error: `unexpected_reply` if the text is no JSON, does not fit a `T`, or has more than 128 levels.
     static result<T> decode(std::string_view text) {
         boost::json::parse_options options;
         options.max_depth = detail::deepest_json;

@@ -18,6 +18,7 @@
 
 namespace valkeyxx {
 
+/// A base class for your `codec<Enum>`. To store the number instead, use `enum_as_number`.
 template <class Enum>
 struct enum_as_name {
     static_assert(boost::describe::has_describe_enumerators<Enum>::value,
@@ -29,6 +30,7 @@ struct enum_as_name {
         if (name == nullptr) detail::throw_error(error{errc::invalid_argument, "the enum is not one of " + names()});
         return name;
     }
+    /// The case of the letters counts. Error: `unexpected_reply`, which lists the valid names.
     static result<Enum> decode(std::string_view text) {
         std::optional<Enum> found;
         boost::mp11::mp_for_each<enumerators>([&]<class One>(One /*description*/) {

@@ -16,6 +16,7 @@
 
 namespace valkeyxx {
 
+/// A base class for your `codec<T>`. `Json` can be another form of `basic_json`, such as `nlohmann::ordered_json`.
 template <class T, class Json = nlohmann::json>
 struct nlohmann_json_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: text that is not UTF-8, infinity,
@@ -29,6 +30,7 @@ struct nlohmann_json_codec {
             return text_of(Json(object));
         }
     }
+    /// Error: `unexpected_reply` if the text is no JSON, does not fit a `T`, or has more than 128 levels.
     static result<T> decode(std::string_view text) {
         if (detail::is_too_deep(text)) return detail::too_deep_json();
         // The parser would take a zero byte for the end.

@@ -97,6 +97,7 @@ class protobuf_depth {
 
 }  // namespace detail
 
+/// A base class for your `codec<Message>`.
 template <class Message>
 struct protobuf_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: a missing required field, more than
@@ -116,6 +117,7 @@ struct protobuf_codec {
         }
         return bytes;
     }
+    /// Error: `unexpected_reply` if the bytes are no valid `Message`.
     static result<Message> decode(std::string_view bytes) {
         Message object;
         if (!std::in_range<int>(bytes.size()) || !object.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {

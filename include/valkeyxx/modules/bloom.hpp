@@ -32,6 +32,7 @@ struct bloom_added : std::vector<bool> {
     using std::vector<bool>::vector;
 };
 
+/// The reply of bf_info().
 struct bloom_info {
     std::int64_t capacity = 0;
     std::int64_t bytes = 0;

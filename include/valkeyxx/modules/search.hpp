@@ -25,6 +25,7 @@
 
 namespace valkeyxx::search {
 
+/// For commands::ft_search() and commands::ft_search_keys().
 struct options {
     /// To return; empty: all, or the whole JSON document. A member of a JSON document that is not indexed needs its
     /// path, `$.title`. A map has it under that path, and a structure in its member `title`.
@@ -41,6 +42,7 @@ struct options {
     bool all_shards = false;
 };
 
+/// A document that matches, and the key that stores it.
 template <class Document>
 struct hit {
     std::string key;
@@ -48,14 +50,16 @@ struct hit {
     Document document;
 };
 
+/// The reply of commands::ft_search(): one page of the matches.
 template <class Document>
 struct results {
     std::int64_t total = 0;  ///< all matches, also those outside of `offset` and `limit`
     std::vector<hit<Document>> hits{};
 };
 
+/// The reply of commands::ft_search_keys().
 struct found_keys {
-    std::int64_t total = 0;
+    std::int64_t total = 0;  ///< all matches, also those outside of `offset` and `limit`
     std::vector<std::string> keys{};
 };
 

@@ -61,8 +61,10 @@ struct vector_field {
     int ef_runtime = 0;       ///< HNSW: candidates that are examined for a query
 };
 
+/// A field that commands::ft_create() indexes. Its kind decides which filters can use it.
 using index_field = std::variant<text_field, tag_field, numeric_field, vector_field>;
 
+/// How the documents of an index are stored. `json` needs the JSON module.
 enum class key_type : std::uint8_t { hash, json };
 
 /// The keys that are the documents of an index.

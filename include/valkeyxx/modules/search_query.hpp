@@ -27,6 +27,7 @@ class filter {
 
     /// In the server's syntax, for `raw` commands such as FT.AGGREGATE.
     [[nodiscard]] std::string_view text() const noexcept { return is_all() ? "*" : std::string_view{text_}; }
+    /// Whether it is the filter of all documents, as from the default constructor.
     [[nodiscard]] bool is_all() const noexcept { return text_.empty(); }
 
   private:
@@ -44,8 +45,10 @@ class filter {
 
 /// A numeric field is in a range, which includes both ends.
 [[nodiscard]] filter between(std::string_view field, double least, double most);
+/// As between(), with only one end. The range includes it.
 [[nodiscard]] filter at_least(std::string_view field, double least);
 [[nodiscard]] filter at_most(std::string_view field, double most);
+/// The same, but the range does not include the bound.
 [[nodiscard]] filter above(std::string_view field, double bound);
 [[nodiscard]] filter below(std::string_view field, double bound);
 

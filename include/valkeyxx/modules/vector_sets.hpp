@@ -62,11 +62,13 @@ struct vsim_options {
     bool exact = false;  ///< compares with every element
 };
 
+/// An element that vsim() has found.
 struct similar_element {
     std::string name{};
     double score = 0;  ///< from 1 for the same direction to 0 for the opposite one
 };
 
+/// The reply of vinfo().
 struct vector_set_info {
     std::string quantization{};  ///< "int8", "bin" or "f32"
     std::int64_t dimensions = 0;

@@ -43,6 +43,7 @@ struct rate_limiter_options {
     std::chrono::milliseconds remember_ids_for = std::chrono::minutes{1};
 };
 
+/// What a call of rate_limiter::take() asks for.
 struct rate_request {
     /// The tokens to take, all or none: 0 to `burst`. With 0, the call only reports what remains, and waits for no
     /// replicas.
@@ -52,6 +53,7 @@ struct rate_request {
     std::string_view id = {};
 };
 
+/// The answer of rate_limiter::take(). It converts to true if the request is allowed.
 struct [[nodiscard]] rate_decision {
     bool allowed = false;
     /// The whole tokens that the subject has left.

@@ -96,6 +96,7 @@ class deployment {
 
     /// The primary refuses commands that need memory, with OOM. It evicts nothing.
     void fill_memory(std::string_view key);
+    /// Ends fill_memory() at all nodes of the shard, also after a failover.
     void free_memory(std::string_view key);
 
     /// The next command that matches runs, and its connection is closed instead of the reply. It may be part of a
