@@ -156,8 +156,8 @@ class Reader:
                 if not re.match(r"\n *[^\s}]", self.text[token.end:]):
                     raise self.error(token, "a /// comment without a declaration directly below it")
                 comment.append(token.text[3:].removeprefix(" "))
-            elif last and last.code.endswith("= delete") and re.match(" +//", self.text[end_of_last:token.end]):
-                last.advice = token.text
+            elif last and re.fullmatch(" +//.*", self.text[end_of_last:token.end]):
+                last.advice = token.text if last.code.endswith("= delete") else ""
             elif token.text in ("public", "protected", "private"):
                 is_public, last = token.text == "public", None
             elif token.is_code and token.text not in (":", ";"):
