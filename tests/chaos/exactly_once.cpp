@@ -23,7 +23,7 @@ std::string url_of_store(const config& servers) {
 
 // Each slot that the faults move has two keys, for transactions. A session would end with its connection.
 histories::workload_plan plan_for_all_tags() {
-    histories::workload_plan plan{.keys = {}, .replicas = 1, .slots_move = true, .session_percent = 0};
+    histories::workload_plan plan{.keys = {}, .replicas = 1, .session_percent = 0};
     for (std::size_t i = 0; i < 2 * tag_count; ++i) plan.keys.push_back(tag_text(i % tag_count) + std::to_string(i));
     return plan;
 }

@@ -37,7 +37,7 @@ std::string caller::new_value() {
 }
 
 // Most replies tell something about the state, so that a wrong order shows soon, and the search is short.
-words caller::any_write_to(std::size_t key) {
+words caller::write_to(std::size_t key) {
     const std::string& name = plan_.keys[key];
     const std::size_t choice = below(20);
     if (choice == 0) return {"DEL", name};
@@ -58,12 +58,6 @@ words caller::any_write_to(std::size_t key) {
             break;
     }
     return {choice < 11 ? "SADD" : "SREM", name, part};
-}
-
-words caller::write_to(std::size_t key) {
-    words write = any_write_to(key);
-    while (plan_.slots_move && is_safe_to_repeat(write)) write = any_write_to(key);
-    return write;
 }
 
 std::size_t caller::key_beside(std::size_t key, bool any_slot) {

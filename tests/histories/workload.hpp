@@ -24,8 +24,6 @@ struct workload_plan {
     std::vector<std::string> keys;
     int replicas = 0;        ///< that confirm a pop, to which config::confirmed_by does not apply
     bool any_slots = false;  ///< a transaction may have keys of several slots
-    /// Slots move key by key. A write that is safe to repeat then gets no record, so the workload has none.
-    bool slots_move = false;
     /// A command that does the same as APPEND, and that the client does not know; empty: there is none.
     std::string unlisted_append = {};
     // In how many percent of the single commands or calls.
@@ -61,7 +59,6 @@ class caller {
     [[nodiscard]] std::size_t below(std::size_t bound) { return random_() % bound; }
     [[nodiscard]] bool percent(int chance) { return static_cast<int>(below(100)) < chance; }
     [[nodiscard]] std::string new_value();
-    [[nodiscard]] words any_write_to(std::size_t key);
     [[nodiscard]] words write_to(std::size_t key);
     [[nodiscard]] std::size_t key_beside(std::size_t key, bool any_slot);
     [[nodiscard]] command<value> command_for(const words& write) const;

@@ -228,6 +228,7 @@ bool once_call::does_without_record(const error& why) noexcept {
     sent_ = unrecorded_.get();
     sent_->facts().route = route_;
     sent_->order.without_record = true;
+    sent_->order.may_be_split = why.text().starts_with("TRYAGAIN ") && attempts_.keys().size() > 1;
     if (!is_safe) once_of(engine_).need_least_replicas(*sent_);
     leave_order();
     once_of(engine_).trial.end(call_);

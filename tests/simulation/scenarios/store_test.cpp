@@ -207,6 +207,55 @@ SCENARIO_FOR(store, sets_keep_their_order_with_reads_where_no_record_is_possible
     EXPECT_EQ(ending_of(second.get()), "ok");
 }
 
+enum class later_write : std::uint8_t { set, mset, append, transaction };
+
+command<value> write_of_kind(later_write kind) {
+    if (kind == later_write::set) return raw("SET", "b", "later");
+    return kind == later_write::mset ? raw("MSET", "b", "later", "{b}old", "later") : raw("APPEND", "b", "later");
+}
+
+// The old primary has only one key of the MSET, and all keys of the later write.
+SCENARIO_FOR(store, no_write_passes_an_mset_whose_keys_are_on_two_nodes, int which, 0, 1, 2, 3) {
+    const auto kind = static_cast<later_write>(which);
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(both)};
+    call(c, raw("MSET", "b", "old", "{b}old", "old")).value();
+    servers.primary().run({"SET", "{b}other", "old"});
+    const auto chunk = servers.world().keys.chunk_of(key_slot("b"));
+    ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 200ms, true));
+
+    const auto first = start(c, raw("MSET", "b", "first", "{b}new", "first"));
+    EXPECT_EQ(ending_of(call(c, set("{b}other", "not delayed"))), "ok");
+    EXPECT_FALSE(first.has_ended());
+    if (kind == later_write::transaction) {
+        transaction alone;
+        alone.add(set("b", "later"));
+        EXPECT_EQ(ending_of(call(c, alone)), "ok");
+    } else {
+        EXPECT_EQ(ending_of(call(c, write_of_kind(kind))), "ok");
+    }
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(call(c, get("b")).value(), kind == later_write::append ? "firstlater" : "later");
+}
+
+SCENARIO_FOR(store, msets_and_sets_that_start_together_keep_their_order_while_their_slot_moves, int step_ms, 1, 7, 50) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(both)};
+    call(c, set("b", "old")).value();
+    const auto chunk = servers.world().keys.chunk_of(key_slot("b"));
+    ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), step_ms * 1ms, true));
+    for (int round = 0; round < 20; ++round) {
+        std::vector<pending<result<value>>> calls;
+        for (int i = 0; i < 50; ++i) {
+            calls.push_back(start(c, raw("MSET", "b", "first", "{b}" + std::to_string(round), i)));
+            calls.push_back(start(c, raw("SET", "b", i)));
+        }
+        for (const auto& each : calls) ASSERT_EQ(ending_of(each.get()), "ok");
+        ASSERT_EQ(call(c, get("b")).value(), "49");
+        ASSERT_EQ(call(c, get("{b}" + std::to_string(round))).value(), "49");
+    }
+}
+
 SCENARIO(store, blocking_write_without_info_takes_an_element_only_if_wait_counts_for_that) {
     deployment servers{one_server_with_replica};
     servers.primary().node().forbidden = {"INFO"};
