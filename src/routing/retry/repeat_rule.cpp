@@ -57,6 +57,7 @@ bool may_leave_silent_node(const command_facts& command) noexcept {
 
 second_run second_run_of(const command_facts& command) noexcept {
     if (command.how == handling::once_script) return second_run::skipped;
+    if (command.info->id == command_id::watch) return second_run::reads;  // its effect ends with its connection
     if (!command.repeatable) return second_run::shows;
     if (command.info->repeat == repeatable::read_only) return second_run::reads;
     return overwrites(command.info->id) ? second_run::overwrites : second_run::same;

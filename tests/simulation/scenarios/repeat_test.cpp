@@ -375,6 +375,30 @@ SCENARIO_FOR(a_restarted_machine, fails_no_read_for_its_idle_connections, client
     EXPECT_EQ(ending_of(call(c, reads)[read]), "ok");
 }
 
+SCENARIO(a_restarted_machine, fails_no_watch_that_begins_a_session) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.new_session().execute(get("k"));
+    servers.primary().connections.reset_at_next_use();
+    session own = c.new_session();
+    EXPECT_EQ(ending_of(own.try_execute(raw("WATCH", "k"))), "ok");
+    servers.primary().run({"SET", "k", "changed"});
+    transaction writes;
+    writes.add(set("k", "own"));
+    EXPECT_EQ(ending_of(own.try_execute(writes)), "transaction_conflict, not run");
+}
+
+// A new connection would not watch the first key.
+SCENARIO(a_restarted_machine, fails_a_later_watch_of_a_session) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    session own = c.new_session();
+    own.execute(raw("WATCH", "k"));
+    servers.primary().connections.reset_at_next_use();
+    EXPECT_EQ(ending_of(own.try_execute(raw("WATCH", "other"))), "connection_lost, may have run");
+    EXPECT_EQ(ending_of(own.try_execute(get("k"))), "connection_lost, not run");
+}
+
 SCENARIO(a_reading_transaction, runs_once_behind_a_lost_script) {
     async_client c{servers.settings()};
     call(c, incr("k").exactly_once()).value();

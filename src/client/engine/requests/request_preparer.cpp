@@ -10,6 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
+#include "client/engine/order/request_traits.hpp"
 #include "client/engine/topology/refresh_call.hpp"
 #include "command_core/blocking.hpp"
 #include "command_core/without_keys.hpp"
@@ -249,7 +250,7 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
     return {
         .route = any_slot ? key_route::slot : r.facts().route,
         .slot = by_channel ? slot_of_channel(r) : r.facts().slot,
-        .repeatable = r.facts().repeatable || r.own().repeatable() ||
+        .repeatable = r.facts().repeatable || r.own().repeatable() || can_read_again(r) ||
                       routing::is_repeated_by(engine_.settings().repeat, r.facts()),
         .reads = reads,
         .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
