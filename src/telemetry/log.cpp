@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "telemetry/log_limiter.hpp"
+#include "telemetry/reported_change.hpp"
 #include "telemetry/tallies.hpp"
 
 #include <valkeyxx/slot.hpp>
@@ -157,7 +158,7 @@ void log_observer::recovered(const endpoint& node) {
 }
 
 void log_observer::topology_replaced(const shard_map& before, const shard_map& now) {
-    const topology_change change = compare(before, now);
+    const topology_change change = telemetry::reported_change(before, now);
     for (const auto& p : change.promoted) {
         std::vector<log_field> fields{{"node", p.now.text()}};
         if (p.before) fields.push_back({"was", p.before->text()});

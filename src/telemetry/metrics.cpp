@@ -7,6 +7,7 @@
 #include "base/node_condition.hpp"
 #include "base/read_counts.hpp"
 #include "telemetry/exposition.hpp"
+#include "telemetry/reported_change.hpp"
 #include "telemetry/tallies.hpp"
 
 #include <valkeyxx/monitor.hpp>
@@ -202,7 +203,7 @@ void metrics::refresh_started() {
 
 void metrics::topology_replaced(const shard_map& before, const shard_map& now) {
     const bool first = before.shards().empty();
-    const topology_change change = first ? topology_change{} : compare(before, now);
+    const topology_change change = first ? topology_change{} : telemetry::reported_change(before, now);
     const std::lock_guard lock{state_->mutex};
     for (const shard_info& shard : now.shards()) state_->nodes.of(shard.primary.address);
     if (change.empty()) return;

@@ -83,6 +83,10 @@ class reporter {
     void redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept;
     /// Requires active().
     void topology_changed(std::shared_ptr<const shard_map> now);
+    /// If none was reported yet, the next topology is compared with this one. For a single server.
+    void assume_topology(std::shared_ptr<const shard_map> present) noexcept {
+        if (!topology_) topology_ = std::move(present);
+    }
 
     /// In a forked child: the observer belongs to the parent, and gets nothing more.
     void inherit() noexcept {

@@ -32,6 +32,7 @@ class single_server_updater final : public topology_updater, private timed {
     }
     [[nodiscard]] bool busy() const noexcept override { return search_.is_running(); }
     [[nodiscard]] std::string problem() const override;
+    [[nodiscard]] bool reports_topology() const noexcept override;
     void resumed(io::time_point /*now*/) noexcept override { has_rested_ = true; }
     void stop() noexcept override;
 

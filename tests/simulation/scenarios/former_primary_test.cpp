@@ -2,6 +2,8 @@
 #include "scenarios/support/scenario.hpp"
 
 #include <valkeyxx/async_command_monitor.hpp>
+#include <valkeyxx/log.hpp>
+#include <valkeyxx/metrics.hpp>
 
 namespace valkeyxx::scenarios::former_primary_test {
 namespace {
@@ -32,6 +34,25 @@ SCENARIO(former_primary, all_lanes_follow_the_redirect_that_one_has_got) {
         endings += ending_of(call(own, get("k"))) + ";";
     }
     EXPECT_EQ(endings, "ok;ok;");
+}
+
+SCENARIO_FOR(former_primary, log_and_metrics_report_a_redirect_as_one_failover, int lanes, 1, 3) {
+    deployment servers{one_server_with_replica};
+    std::vector<std::string> events;
+    const auto counts = std::make_shared<metrics>();
+    config settings = servers.settings("lanes=" + std::to_string(lanes));
+    settings.watcher = std::make_shared<observers>(std::vector<std::shared_ptr<observer>>{
+        counts, std::make_shared<log_observer>([&](const log_record& r) { events.emplace_back(r.event); })});
+    async_client c{settings};
+    call(c, set("k", "1")).value();
+    servers.replica().take_over();
+    pass(1s);
+    call(c, set("k", "2")).value();
+    pass(1s);
+    EXPECT_EQ(std::ranges::count(events, "failover"), 1);
+    const std::string text = counts->prometheus_text();
+    EXPECT_NE(text.find("\nvalkeyxx_failovers_total 1\n"), std::string::npos) << text;
+    EXPECT_NE(text.find("\nvalkeyxx_slots_moved_total 0\n"), std::string::npos) << text;
 }
 
 // A script gets READONLY where its command would get REDIRECT, and a redirect is no retry.
