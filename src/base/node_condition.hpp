@@ -18,4 +18,17 @@ inline void join_condition(node_stats& all, const node_stats& one) noexcept {
     all.read_share = std::min(all.read_share, one.read_share);
 }
 
+/// Adds the connections and the commands.
+inline void add_counts(node_stats& all, const node_stats& one) noexcept {
+    all.connections += one.connections;
+    all.connecting += one.connecting;
+    all.in_flight += one.in_flight;
+    all.queued += one.queued;
+    all.queued_bytes += one.queued_bytes;
+    all.commands += one.commands;
+    all.errors += one.errors;
+    all.reconnects += one.reconnects;
+    all.reads += one.reads;
+}
+
 }  // namespace valkeyxx::base

@@ -59,7 +59,6 @@ auto cluster_identity::relation_to(const cluster_identity& other, bool is_from_u
     return found == relation::unclear && !is_from_url && ids_.size() > 2 && names_unknown ? relation::other : found;
 }
 
-// The reply names the nodes of a shard for each of its ranges.
 bool has_taken_over(const shard_map& its, std::string_view own_id, std::string_view primary_id) noexcept {
     const auto has_slots = [&its](std::string_view id) {
         return std::ranges::any_of(its.shards(), [id](const shard_info& shard) { return shard.primary.id == id; });
@@ -67,6 +66,7 @@ bool has_taken_over(const shard_map& its, std::string_view own_id, std::string_v
     return own_id.empty() || primary_id.empty() || (has_slots(own_id) && !has_slots(primary_id));
 }
 
+// The reply names the nodes of a shard for each of its ranges.
 void id_expiry::note_size(const shard_map& map) noexcept {
     constexpr std::size_t bytes_for_a_node = 85;
     reply_bytes_ = 0;

@@ -20,6 +20,10 @@ constexpr std::size_t most_earlier = 4;
 constexpr auto longest_unlinked = 3s;
 constexpr auto longest_between_listener_searches = 5s;
 
+bool is_gone(primary_search::sign what) noexcept {
+    return what == primary_search::sign::lost || what == primary_search::sign::unreachable;
+}
+
 bool are_known(const std::string& run_id, const std::string& other) noexcept {
     return !run_id.empty() && !other.empty();
 }
@@ -31,8 +35,8 @@ auto primary_search::doubt(evidence found, time_point now) -> std::vector<addres
         if (!doubt_ && now >= listeners_due_) doubt_ = std::move(found);
         return {};
     }
-    const bool is_gone = found.what == sign::lost || found.what == sign::unreachable;
-    if (now - std::exchange(doubted_at_, now) >= short_outage || (is_gone && has_just_changed_)) failures_ = 0;
+    if (now - std::exchange(doubted_at_, now) >= short_outage || (is_gone(found.what) && has_just_changed_))
+        failures_ = 0;
     outage_.note(now);
     const bool is_news = found.named != no_address ? found.named != last_.named : found.what > last_.what;
     if (failures_ == 0 || is_news) pause_until_ = {};
@@ -67,7 +71,7 @@ auto primary_search::begin(const position& where) -> std::vector<address> {
 bool primary_search::holds_calls() const noexcept {
     if (!is_running_ || asked_.empty()) return false;
     const sign what = doubt_->what;
-    if (what == sign::lost || what == sign::unreachable) return is_learned(where_.primary) && failures_ == 0;
+    if (is_gone(what)) return is_learned(where_.primary) && failures_ == 0;
     return failures_ == 0 && (what == sign::redirect || what == sign::read_only || what == sign::other_lane);
 }
 
@@ -78,10 +82,9 @@ bool primary_search::follows_names() const noexcept {
 
 auto primary_search::next_questions() -> std::vector<address> {
     const sign what = doubt_->what;
-    const bool is_gone = what == sign::lost || what == sign::unreachable;
     const std::size_t before = asked_.size();
     const auto ask = [&](address at) {
-        const bool is_pointless = at == where_.primary && (is_gone || !where_.is_connected);
+        const bool is_pointless = at == where_.primary && (is_gone(what) || !where_.is_connected);
         if (at != no_address && !is_pointless && std::ranges::find(asked_, at) == asked_.end()) asked_.push_back(at);
     };
     // The client simply connects again to an address of its URL.
@@ -118,7 +121,7 @@ bool primary_search::is_successor(const answer& said) const noexcept {
     const sign what = doubt_->what;
     if (said.role != role::primary || said.at == present_server || what == sign::listeners_behind) return false;
     if (are_known(said.run_id, doubt_->run_id)) return said.run_id != doubt_->run_id;
-    if (what == sign::lost || what == sign::unreachable || what == sign::redirect || what == sign::replica) return true;
+    if (is_gone(what) || what == sign::redirect || what == sign::replica) return true;
     if (what == sign::other_lane && said.at == doubt_->named && said.at != where_.primary) return true;
     // Without run IDs, only their roles can show that these are two servers.
     const answer* const present = answer_of(present_server);
@@ -155,8 +158,7 @@ auto primary_search::finish(time_point now, base::random& random) -> outcome {
     };
     outcome found{
         .cause = what, .successor = successor(), .url_has_primary = std::ranges::any_of(answers_, is_primary_in_url)};
-    if (found.successor == no_address && (what == sign::lost || what == sign::unreachable) && !where_.means_replica)
-        found.successor = replica_in_url();
+    if (found.successor == no_address && is_gone(what) && !where_.means_replica) found.successor = replica_in_url();
     if (found.successor != no_address) remember(where_.primary);
     if (found.successor != no_address && doubt_->named != no_address) remember(doubt_->named);
 

@@ -64,7 +64,7 @@ bool call(const std::string& kind, std::size_t shard, int number, Action action)
         outcome = "error " + std::string{text.substr(0, text.find('\n'))};
     }
     say(kind + ' ' + std::to_string(shard) + ' ' + std::to_string(number) + ' ' + start + ' ' + now() + ' ' + outcome);
-    std::this_thread::sleep_until(next);
+    std::this_thread::sleep_until(next);  // the pace of the load
     return outcome == "ok";
 }
 
@@ -84,7 +84,7 @@ void run_callers(const std::string& name, Push push, Set set, Get get) {
                 });
             }
         });
-        std::this_thread::sleep_for(pace / 6);
+        std::this_thread::sleep_for(pace / 6);  // spreads the load over each period
         callers.emplace_back([=, key = tags.at(shard) + name + ":value"] {
             for (int n = 0;; ++n) {
                 const std::string value = std::to_string(n);
@@ -95,7 +95,7 @@ void run_callers(const std::string& name, Push push, Set set, Get get) {
                 call("get", shard, n, [&] { return get(key) == value || !is_written; });
             }
         });
-        std::this_thread::sleep_for(pace / 6);
+        std::this_thread::sleep_for(pace / 6);  // spreads the load over each period
     }
 }
 

@@ -67,7 +67,7 @@ void consume(redis::Subscriber subscriber) {
 template <class Subscribe>
 void listen(Subscribe subscribe) {
     std::thread{[subscribe] {
-        for (;; std::this_thread::sleep_for(load::pace)) {
+        for (;; std::this_thread::sleep_for(load::pace)) {  // the pause before it subscribes again
             try {
                 consume(subscribe());
             } catch (const redis::Error&) {

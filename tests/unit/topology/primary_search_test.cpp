@@ -158,7 +158,7 @@ TEST_F(a_search, renews_a_connection_only_if_a_new_one_works_and_may_reach_anoth
     }
 }
 
-TEST_F(a_search, asks_nobody_when_a_connection_to_the_url_ends) {
+TEST_F(a_search, asks_no_server_when_a_connection_to_the_url_ends) {
     EXPECT_THAT(begin({.what = sign::lost}), ElementsAre());
     EXPECT_FALSE(search.holds_calls());
     EXPECT_EQ(finish().successor, none);

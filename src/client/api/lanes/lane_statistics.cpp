@@ -41,15 +41,7 @@ void add(stats& all, const stats& one) noexcept {
 
 void add(node_stats& all, const node_stats& one) noexcept {
     if (all.role == node_role::none) all.role = one.role;
-    all.connections += one.connections;
-    all.connecting += one.connecting;
-    all.in_flight += one.in_flight;
-    all.queued += one.queued;
-    all.queued_bytes += one.queued_bytes;
-    all.commands += one.commands;
-    all.errors += one.errors;
-    all.reconnects += one.reconnects;
-    all.reads += one.reads;
+    base::add_counts(all, one);
     base::join_condition(all, one);
 }
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/node_condition.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/reads/reader_ranking.hpp"
 
@@ -20,19 +21,6 @@ std::vector<std::shared_ptr<connection>> all_connections(engine& e) {
     if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
     for (connection* const c : links) all.push_back(c->shared_from_this());
     return all;
-}
-
-// The other node has the same address, and is a former primary or has only been asked for its role.
-void add_counts(node_stats& to, const node_stats& other) noexcept {
-    to.connections += other.connections;
-    to.connecting += other.connecting;
-    to.in_flight += other.in_flight;
-    to.queued += other.queued;
-    to.queued_bytes += other.queued_bytes;
-    to.commands += other.commands;
-    to.errors += other.errors;
-    to.reconnects += other.reconnects;
-    to.reads += other.reads;
 }
 
 }  // namespace
@@ -88,7 +76,8 @@ std::vector<node_stats> statistics_by_node(engine& e) {
     for (const connection* const c : links) add(*c);
     for (routing::node_id node = 0; node < all.size(); ++node) {
         const routing::node_id shown = e.router().find(all[node].node);
-        if (shown != node) add_counts(all[shown], std::exchange(all[node], {}));
+        // It has the same address, and is a former primary or has only been asked for its role.
+        if (shown != node) base::add_counts(all[shown], std::exchange(all[node], {}));
     }
     // Omits addresses that other nodes have named, but that the client has never used.
     std::erase_if(all, [](const node_stats& n) {
