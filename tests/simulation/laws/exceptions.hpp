@@ -74,7 +74,7 @@ inline constexpr auto excuses = std::to_array<allowance>({
     {law::recovery, "URL leads there", 1'200},
     {law::recovery, "no node IDs", 32'000},
     {law::options, "options that do not fit", 24'000},
-    {law::options, "another rule applies", 120},
+    {law::options, "another rule applies", 35},
     {law::options, "follows a write", 100},
     {law::options, "failover lost the write", 500},
     {law::confirmation, "changed nothing", 13'500},
