@@ -48,8 +48,8 @@ class reporter {
     /// Also warns of mistakes in the settings.
     void attach(const monitor& client) noexcept;
 
-    /// Warnings that a client gives only once.
-    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets };
+    /// Warnings that a client gives only once, and the choice of the lane that reports a single server's primary.
+    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets, new_primary };
     /// True for the first caller among the lanes of a client with an observer.
     [[nodiscard]] bool is_first(once what) const noexcept;
     /// For the lanes of a client, before they are used.

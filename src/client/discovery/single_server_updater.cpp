@@ -67,11 +67,6 @@ std::string single_server_updater::problem() const {
     return search_.has_failed(search::no_address, io::clock::now()) ? problem_ : std::string{};
 }
 
-// All lanes change to the same successor.
-bool single_server_updater::reports_topology() const noexcept {
-    return engine_.topology().lanes().is_first();
-}
-
 void single_server_updater::stop() noexcept {
     replicas_.stop();
     staying_.stop();
@@ -317,6 +312,7 @@ void single_server_updater::change_to(const question& successor, const search::o
     const auto old_ones = connections_to(engine_, former);
     place_subscriptions(old_ones, !is_down && !found.url_has_primary);
 
+    if (!reports_) reports_ = engine_.report().is_first(reporter::once::new_primary);
     engine_.report().assume_topology(engine_.topology().current());
     router.replace_primary(next, found.cause == sign::redirect);
     is_changing_ = true;

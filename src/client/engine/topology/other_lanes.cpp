@@ -9,7 +9,6 @@ namespace valkeyxx::clients {
 
 void other_lanes::connect(std::span<const std::shared_ptr<engine>> lanes) {
     for (const auto& one : lanes) {
-        one->topology().lanes().is_first_ = one == lanes.front();
         const auto inbox = one->topology().lanes().own_ = std::make_shared<loop_inbox>(one->loop());
         for (const auto& other : lanes) {
             if (other != one) other->topology().lanes().others_.push_back({one->weak_self(), inbox});

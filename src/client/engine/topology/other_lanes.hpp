@@ -20,8 +20,6 @@ class other_lanes {
     void post(const std::function<void(engine&)>& piece) const;
     /// This lane is being closed. When this returns, nothing more is posted to its event loop.
     void leave() const noexcept;
-    /// True for one lane of each client.
-    [[nodiscard]] bool is_first() const noexcept { return is_first_; }
 
   private:
     struct lane {
@@ -31,7 +29,6 @@ class other_lanes {
 
     std::shared_ptr<loop_inbox> own_;
     std::vector<lane> others_;
-    bool is_first_ = true;
 };
 
 }  // namespace valkeyxx::clients
