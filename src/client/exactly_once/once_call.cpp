@@ -228,12 +228,13 @@ bool once_call::does_without_record(const error& why) noexcept {
     sent_ = unrecorded_.get();
     sent_->facts().route = route_;
     sent_->order.without_record = true;
-    sent_->order.may_be_split = why.text().starts_with("TRYAGAIN ") && attempts_.keys().size() > 1;
+    sent_->order.in_moving_slot = why.text().starts_with("TRYAGAIN ");
     if (!is_safe) once_of(engine_).need_least_replicas(*sent_);
     leave_order();
     once_of(engine_).trial.end(call_);
     engine_.proceed(*sent_, [&] {
         if (!keep_order(*sent_, why)) return;
+        if (sent_->order.in_moving_slot && attempts_.keys().size() > 1) engine_.order().may_be_split(*sent_);
         engine_.count_commands(-1);
         engine_.dispatcher().start(*sent_);  // It takes the room of the refused request.
     });

@@ -256,6 +256,21 @@ SCENARIO_FOR(store, msets_and_sets_that_start_together_keep_their_order_while_th
     }
 }
 
+// One at a time, they would need ten seconds.
+SCENARIO(store, backlog_of_msets_goes_on_together_when_its_slot_has_moved) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(both)};
+    call(c, set("b", "old")).value();
+    const auto chunk = servers.world().keys.chunk_of(key_slot("b"));
+    ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 200ms, true));
+    std::vector<pending<result<value>>> calls;
+    calls.reserve(10'000);
+    for (int i = 0; i < 10'000; ++i) calls.push_back(start(c, raw("MSET", "b", i, "{b}new", i)));
+    for (const auto& each : calls) ASSERT_EQ(ending_of(each.get()), "ok");
+    EXPECT_LT(calls.back().took() - calls.front().took(), 1s);
+    EXPECT_EQ(call(c, get("b")).value(), "9999");
+}
+
 SCENARIO(store, blocking_write_without_info_takes_an_element_only_if_wait_counts_for_that) {
     deployment servers{one_server_with_replica};
     servers.primary().node().forbidden = {"INFO"};

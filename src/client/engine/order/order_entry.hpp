@@ -30,6 +30,7 @@ class order_entry final : public routing::call_order::call, public timed {
     /// The reply of a read that has run before an earlier command: valid only if that one never runs.
     std::unique_ptr<value> early_reply;
     routing::node_id asked = routing::no_node;       ///< where ASK has sent it, if it has had to wait after that
+    routing::node_id split_at = routing::no_node;    ///< see request_order::may_be_split()
     routing::order_key enrolled = routing::no_slot;  ///< what its sequences were chosen for
     std::uint64_t calm_since = 0;                    ///< see request_order::changes_; 0: it has had trouble
     bool has_just_passed = false;                    ///< the gate after a wait, and is being routed

@@ -438,6 +438,10 @@ bool request_order::returned(request& r, returning how, const request* in_place_
     return !routing::is_overtaken(e.now()) || survives_verdict(e);
 }
 
+void request_order::may_be_split(request& r) const noexcept {
+    if (r.order.entry != nullptr) r.order.entry->split_at = primary_for(engine_, r);
+}
+
 bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
     order_entry& e = *r.order.entry;
     if (!calls_.has_calls_without_verdict() || is_refusal(r, reply)) return false;

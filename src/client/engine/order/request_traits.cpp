@@ -94,13 +94,13 @@ routing::node_id primary_for(const engine& e, const request& r) noexcept {
 }
 
 // After TRYAGAIN, the node may refuse the command again, and run the next one of its caller. Of the calls with records
-// for a key, only the first one asks whether the slot has moved. A write that has given up its record keeps the order
-// that the record had promised, so nothing may follow it while the node can refuse it alone.
+// for a key, only the first one asks whether the slot has moved.
 routing::way_to_node way_of(const request& r, routing::node_id node, bool asking) noexcept {
     using enum routing::way_kind;
     const bool asks_first = r.has_caller() || (r.is_wrapped() && r.order.entry != nullptr && r.order.entry->is_probe);
-    const bool is_alone =
-        r.route.attempt.is_suspect() || r.order.may_be_split || (asks_first && r.route.attempt.was_split());
+    const routing::node_id split_at = r.order.entry != nullptr ? r.order.entry->split_at : routing::no_node;
+    const bool may_be_split = split_at != routing::no_node && (asking || node == split_at);
+    const bool is_alone = r.route.attempt.is_suspect() || may_be_split || (asks_first && r.route.attempt.was_split());
     return {.node = node, .kind = is_alone ? alone : asking ? asked : shared};
 }
 
@@ -127,7 +127,7 @@ bool is_refusal(const request& r, reply_view reply) {
 }
 
 bool must_not_run_late(const engine& e, const request& r) noexcept {
-    return r.order.may_be_split || (e.runs_once() && !r.is_wrapped() && must_not_be_undone(r));
+    return r.order.in_moving_slot || (e.runs_once() && !r.is_wrapped() && must_not_be_undone(r));
 }
 
 }  // namespace valkeyxx::clients

@@ -31,7 +31,7 @@ namespace valkeyxx::clients {
 /// Whether the reply shows that the request has not run. Throws std::bad_alloc.
 [[nodiscard]] bool is_refusal(const request& r, reply_view reply);
 /// Whether any refusal of the request is as strict as NOSCRIPT: it is a write of a store that cannot have a record,
-/// or it has several keys and has given up its record in a slot that moves.
+/// or it has given up its record in a slot that moves.
 [[nodiscard]] bool must_not_run_late(const engine& e, const request& r) noexcept;
 
 }  // namespace valkeyxx::clients
