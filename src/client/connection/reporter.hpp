@@ -48,8 +48,8 @@ class reporter {
     /// Also warns of mistakes in the settings.
     void attach(const monitor& client) noexcept;
 
-    /// Warnings that a client gives only once.
-    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets };
+    /// Warnings that a client gives only once, and the choice of the lane that reports a single server's primary.
+    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets, new_primary };
     /// True for the first caller among the lanes of a client with an observer.
     [[nodiscard]] bool is_first(once what) const noexcept;
     /// For the lanes of a client, before they are used.
@@ -83,6 +83,10 @@ class reporter {
     void redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept;
     /// Requires active().
     void topology_changed(std::shared_ptr<const shard_map> now);
+    /// If none was reported yet, the next topology is compared with this one. For a single server.
+    void assume_topology(std::shared_ptr<const shard_map> present) noexcept {
+        if (!topology_) topology_ = std::move(present);
+    }
 
     /// In a forked child: the observer belongs to the parent, and gets nothing more.
     void inherit() noexcept {
