@@ -39,7 +39,7 @@ class script {
     [[nodiscard]] command<R> call(const strings& keys = {}, const strings& args = {}) const {
         return command<R>{std::in_place, command_id::eval, code(), keys.view(), args.view()};
     }
-    /// With arguments as commands take them. Example: `call("user:1", "ada", 36, true)`
+    /// With arguments as commands take them. Example, with one key: `call({"user:1"}, "ada", 36, true)`
     template <class R = value, class... More>
         requires argument_types<More...> && detail::separate_arguments<More...>
     [[nodiscard]] command<R> call(const strings& keys, const More&... args) const {
@@ -53,7 +53,7 @@ class script {
     [[nodiscard]] command<R> call_ro(const strings& keys = {}, const strings& args = {}) const {
         return command<R>{std::in_place, command_id::eval_ro, code(), keys.view(), args.view()};
     }
-    /// With arguments as commands take them. Example: `call_ro("user:1", "ada", 36, true)`
+    /// With arguments as commands take them. Example, with one key: `call_ro({"user:1"}, "ada", 36, true)`
     template <class R = value, class... More>
         requires argument_types<More...> && detail::separate_arguments<More...>
     [[nodiscard]] command<R> call_ro(const strings& keys, const More&... args) const {
