@@ -108,7 +108,7 @@ void run_pipelines_of(job& j) {
     const Row each{j};
     std::vector<std::uint32_t> keys(j.what.width);
     j.repeat([&] {
-        pipeline batch;  // a new one each time, as in the guide
+        pipeline batch;  // a new one each time, as in the manual
         for (std::uint32_t& key : keys) batch.add(each.make(key = j.pick()));
         const pipeline_result results = client.execute(batch);
         for (std::size_t i = 0; i < keys.size(); ++i) {

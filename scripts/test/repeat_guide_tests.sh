@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the first three tests of the guide on testing many times, eight at a time beside a busy loop on each core. Fails if
+# Runs the first three tests of docs/testing.md many times, eight at a time beside a busy loop on each core. Fails if
 # one run fails, or if a process or file is left.
 #
 #   scripts/test/repeat_guide_tests.sh RUNS

@@ -69,7 +69,7 @@ cmake -S "$project" -B "$work/own_boost" -G Ninja -DCMAKE_CXX_COMPILER="$compile
     -DVALKEYXX_BUILD_{TESTS,TOOLS,EXAMPLES}=OFF -DBoost_NO_BOOST_CMAKE=ON -DBoost_INCLUDE_DIR="$work/own boost"
 PKG_CONFIG_PATH=$work/own_boost pkg-config --cflags valkeyxx | xargs -n 1 | grep -xF -- "-I$work/own boost"
 
-echo "--- the tests of the guide, with valkeyxx::testing"
+echo "--- the tests of the manual, with valkeyxx::testing"
 cmake -S "$project/examples/testing" -B "$work/testing" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
     -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DCMAKE_PREFIX_PATH="$work/installed" \
     -DCMAKE_CXX_FLAGS="-Wall -Wextra -Werror"

@@ -55,7 +55,7 @@ struct shard_outlook {
     outcome stop{};            ///< of writes beyond a failover, if one server dies
 };
 
-/// What the operator expects: one for each store of the guide.
+/// What the operator expects: one for each store of the manual.
 enum class requirement : std::uint8_t { no_loss, no_stop };
 
 struct promise_verdict {

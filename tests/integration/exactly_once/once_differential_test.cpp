@@ -80,7 +80,7 @@ std::string shown(reply_view reply, bool any_order) {
     return text + ')';
 }
 
-// The reference lists that the error of a script lacks the digest and the line.
+// The manual lists that the error of a script lacks the digest and the line.
 std::string shown(const error& why) {
     const std::string text = why.text().substr(0, why.text().find(" script: "));
     return std::string{to_string(why.which())} + " '" + text + "' of " + why.command() + ", refused '" +

@@ -64,7 +64,7 @@ struct once_unchanged : ::testing::Test {
         return made;
     }
     std::string ask(const admin::request& words) const { return node.admin()(words); }
-    // A user with these rights, and with those that the reference names.
+    // A user with these rights, and with those that the manual names.
     void log_in_with(admin::request rights) {
         rights.insert(rights.begin(), {"ACL", "SETUSER", "app", "on", ">secret", '~' + settings.once_prefix + '*',
                                        "+evalsha", "+eval", "+time", "+exists", "+get", "+set", "+pexpire"});
