@@ -24,6 +24,18 @@ macro(valkeyxx_use_test_compiler)
   endif()
 endmacro()
 
+# For a target in such a folder whose functions the library calls. Clang expects a caller to extend an enum of one byte to
+# a whole register, and GCC does not do that.
+function(valkeyxx_keep_build_compiler target)
+  if(VALKEYXX_TEST_COMPILER)
+    set(launcher ${CMAKE_CXX_COMPILER_LAUNCHER})
+    list(REMOVE_AT launcher 0 1 2)
+    get_target_property(options ${target} COMPILE_OPTIONS)
+    list(REMOVE_ITEM options -Qunused-arguments -Wno-unknown-warning-option)
+    set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "${launcher}" COMPILE_OPTIONS "${options}")
+  endif()
+endfunction()
+
 function(valkeyxx_precompile target header)
   if(VALKEYXX_PRECOMPILED_HEADERS)
     target_precompile_headers(${target} PRIVATE ${header})

@@ -33,6 +33,7 @@ target_link_options(valkeyxx_routing_simulated PUBLIC LINKER:--allow-multiple-de
 valkeyxx_compiled_together(valkeyxx_routing_simulated 100)
 target_compile_options(valkeyxx_routing_simulated PRIVATE -O1 -UNDEBUG)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_routing_simulated)
+valkeyxx_keep_build_compiler(valkeyxx_routing_simulated)
 foreach(counted valkeyxx_client_simulated valkeyxx_routing_simulated)
   target_compile_options(${counted} PRIVATE -fsanitize-coverage=trace-pc)
 endforeach()

@@ -46,7 +46,7 @@ class option_check {
   private:
     void report(symptom what, const call_record& r, const std::string& text) { stage_.violates(what, r, text); }
 
-    // The combinations that the reference rules out.
+    // The combinations that the manual rules out.
     [[nodiscard]] bool may_be_refused(const call_record& r) const {
         const call_options& o = r.options;
         const bool has_no_record = r.how >= way::session || r.module_command != nullptr || r.blocks() || r.is_keyless();
