@@ -161,6 +161,9 @@ class Pages(InFolder):
         self.assert_shows(pages["more/crate.md"], "class crate;",
                           "Inherited from [`box`](../box.md#box): [`open`](../box.md#boxopen-try_open),")
 
+    def test_names_in_a_quoted_string_are_not_marked(self):
+        self.assert_shows(self.page('/// As "repeat=exactly_once&a=2".\nvoid f();'), '`"repeat=exactly_once&a=2"`.')
+
     def test_links_in_comments(self):
         text = self.pages({"box.hpp": header(BOX), "more/a.hpp": header("""
             /// See box::size(), `box`, <valkeyxx/box.hpp>, docs/errors.md#retries, docs/cache.md and

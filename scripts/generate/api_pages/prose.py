@@ -11,6 +11,7 @@ from .names import Names, relative
 WIDTH = 120
 PART = re.compile(r"""
     (?P<code>`[^`]+`)
+  | (?P<string>"[^"`|\s]+")
   | \[(?P<text>[^\]]+)\]\((?P<target>[^)\s]+)\)
   | (?P<url>https?://[^\s)]*[^\s).,;:])
   | \bdocs/(?P<document>[\w/-]+\.md(?:\#[\w-]+)?)
@@ -72,6 +73,8 @@ class Prose:
     def part(self, found: re.Match[str]) -> str:
         if found["sign"]:
             return ENTITIES.get(found[0], f"\\{found[0]}")
+        if found["string"]:
+            return f"`{found[0]}`"
         if found["url"]:
             return f"<{found[0]}>"
         if found["document"]:

@@ -1,4 +1,4 @@
-// What commands concern, and the table of the reference that is generated from that.
+// What commands concern, and the table of the manual that is generated from that.
 #include <gtest/gtest.h>
 
 #include <fstream>

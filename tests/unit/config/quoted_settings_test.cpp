@@ -50,8 +50,9 @@ std::string problem_of(const std::string& setting) try {
 }
 
 TEST(quoted_settings, are_all_accepted) {
-    // Placeholders, and a rule of an ACL user.
-    const std::set<std::string> others{"option=value", "db=database", "replicas=host:port,host:port", "db=0,1"};
+    // Placeholders, a rule of an ACL user, and a line of the log.
+    const std::set<std::string> others{"option=value", "db=database", "replicas=host:port,host:port", "db=0,1",
+                                       "time=2026-01-31T12:00:00.000Z"};
     std::size_t count = 0;
     for (const auto& page : pages()) {
         for (const std::string& setting : settings_in(page)) {
