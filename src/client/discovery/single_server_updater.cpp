@@ -83,6 +83,9 @@ routing::successor single_server_updater::refused(connection& on, const routing:
     const auto now = io::clock::now();
     const bool keeps_refusing = engine_.router().status(on.node()).has_refused_for_long(now);
     if (!redirects && on.exclusive() && (!keeps_refusing || topology::has_expired(on.ready_at(), now))) on.renew();
+    // The question whether the server redirects needs the shared connection, which confirmed writes do not open.
+    if (script_key_ && !redirects && on.exclusive() && !engine_.closed())
+        engine_.nodes().connection_to(primary()).open();
     const bool has_failed = search_.has_failed(named, now);
     has_waiting_calls_ = has_waiting_calls_ || !has_failed;
     doubt({.what = redirects ? sign::redirect : sign::read_only, .run_id = server_of(on), .named = named});

@@ -55,6 +55,17 @@ SCENARIO_FOR(former_primary, log_and_metrics_report_a_redirect_as_one_failover, 
     EXPECT_NE(text.find("\nvalkeyxx_slots_moved_total 0\n"), std::string::npos) << text;
 }
 
+// Confirmed writes have connections of their own, and a script gets READONLY instead of REDIRECT.
+SCENARIO_FOR(former_primary, store_that_begins_with_a_write_follows_the_redirect, client_kind kind, synchronous,
+             asynchronous) {
+    deployment servers{one_server_with_replica};
+    either_client c{kind, servers.settings("repeat=exactly_once&confirmed_by=1")};
+    servers.replica().take_over();
+    pass(1s);
+    EXPECT_EQ(ending_of(call(c, incr("n"))), "ok");
+    EXPECT_EQ(call(c, get("n")).value(), "1");
+}
+
 // A script gets READONLY where its command would get REDIRECT, and a redirect is no retry.
 SCENARIO(former_primary, write_with_a_record_and_without_retries_follows_the_redirect) {
     deployment servers{one_server_with_replica};
