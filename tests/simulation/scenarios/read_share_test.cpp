@@ -85,5 +85,18 @@ SCENARIO(cached_read, does_not_wait_for_an_identical_one_that_prefers_a_replica)
     EXPECT_EQ(ending_of(first.get()), "ok");
 }
 
+struct a_first_read {};
+
+// It has waited for the check of the replica for a quarter of its time.
+SCENARIO(a_first_read, does_not_blame_the_topology_for_its_timeout) {
+    deployment servers{three_shards};
+    client c{servers.settings()};
+    c.execute(get("a"));
+    for (server& each : servers.all()) each.stop();
+    const auto read = c.try_execute(get("b").read(read_from::prefer_replica).within(80ms));
+    ASSERT_EQ(ending_of(read), "timed_out, not run");
+    EXPECT_NE(read.error().text().find("for a connection"), std::string::npos) << read.error().text();
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::read_share_test

@@ -163,7 +163,7 @@ bool replica_reads::waits_for_replicas(request& r, routing::node_id primary, io:
     const auto until = std::min(checked_by, r.deadline() - engine_.time_allowed(r) * 3 / 4);
     if (until <= now) return false;
     engine_.order().wait_until(r, until, true);
-    r.waited.reason = wait_reason::topology;
+    r.waited.reason = wait_reason::connection;  // to a replica
     return true;
 }
 
