@@ -327,6 +327,16 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     return std::nullopt;
 }
 
+// The client has followed its URL to the other cluster, whose state the timeline does not have, and that one is down.
+bool is_refused_by_neighbour(const failed_call& f) {
+    if (!f.run.neighbour || !f.says("CLUSTERDOWN") || !has_url_led_to_neighbour(f.run)) return false;
+    const cluster& others = f.run.neighbour->nodes;
+    for (int i = 0; std::cmp_less(i, others.size()); ++i) {
+        if (f.failure.node() == others.at(i).at.text()) return true;
+    }
+    return false;
+}
+
 void judge_failure(stage& s, const failed_call& f) {
     if (reply_was_there(f)) return s.violates(symptom::reply_dropped, f.call, "its whole reply was in the socket");
     if (const auto why = excuse_by_result(f)) return s.found.except(*why);
@@ -335,6 +345,7 @@ void judge_failure(stage& s, const failed_call& f) {
     const auto released = held_until(s, f.call);
     if (released && excuse_by_servers(f, follow_plain_connection(f, *released)))
         return s.found.except(excuse::announced_failover);
+    if (is_refused_by_neighbour(f)) return s.found.except(excuse::url_leads_there);
     if (const auto why = limit_met_by(f)) return s.found.except(*why);
     s.violates(symptom::failed, f.call, "it could have had its reply at " + in_ms(plain.done_with_retries));
 }
