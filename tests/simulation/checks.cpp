@@ -181,7 +181,8 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
                        is_overtaken_out_of_order(r);
             break;
         case errc::access_denied:
-            expected = rejected || w.settings.client.max_retries < 1000;  // the reason of the last of many attempts
+            // The reason of the last of many attempts; or its record is refused, and it is too late to go without one.
+            expected = rejected || w.settings.client.max_retries < 1000 || (r.pipeline != 0 && is_overtaken(why));
             break;
         case errc::authentication_failed:
             expected = rejected || may_be_locked_out(w) || w.settings.client.max_retries < 1000;

@@ -271,6 +271,7 @@ void link::resume() {
         const auto way = net_.random().between(duration{0}, net_.how().retransmission);
         net_.time().after(way, [self = shared_from_this(), p] {
             if (self->dead_ || self->stuck()) return;
+            if (p == &self->up_) self->session_.resumed_at = scheduler::now();
             if (const std::size_t size = std::exchange(p->stalled, 0); size != 0) self->deliver(*p, size);
             if (std::exchange(p->end_stalled, false)) self->deliver_end(*p);
         });

@@ -39,6 +39,7 @@ struct server_session {
     int protocol = 2;
     std::int64_t id = 0;  ///< among the clients of this process
     time_point since{};
+    time_point resumed_at{};  ///< what arrives at that moment has waited for the end of a cut, and is old
     std::string unread;       ///< what the process has taken from its kernel and not answered yet
     std::size_t in_line = 0;  ///< bytes of `unread` whose commands wait for node::command_time
 

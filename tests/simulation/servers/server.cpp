@@ -65,7 +65,8 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
         if (c.keys.size() < 2 || missing == 0) return std::nullopt;
         return rejection{"TRYAGAIN Multiple keys request during rehashing of slot"};
     }
-    if (c.n.importing.contains(chunk) && !c.s.asked_in_vain && !c.s.given_up && !c.w.reads.is_primary_in_map(c.n, slot))
+    const bool is_old = c.s.given_up || c.s.resumed_at == scheduler::now();
+    if (c.n.importing.contains(chunk) && !c.s.asked_in_vain && !is_old && !c.w.reads.is_primary_in_map(c.n, slot))
         c.w.commands.unasked(c.number, c.n.index());
     if ((traits & shard_channels) != 0 && c.n.primary == owner) return std::nullopt;
     const bool may_read = c.s.read_only && (traits & reads) != 0 && (traits & writes) == 0 && c.n.primary == owner;
