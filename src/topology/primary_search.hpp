@@ -52,7 +52,7 @@ class primary_search {
         address primary = 0;
         bool is_connected =
             false;             ///< it has connections to the primary. Otherwise its next one is as good as a search
-        bool can_ask = false;  ///< the shared one is ready
+        bool can_ask = false;  ///< the shared one is ready, or is being opened for the question
         bool means_replica = false;  ///< the URL has led to a replica from the start, and the client is still there
     };
 

@@ -192,9 +192,11 @@ void single_server_updater::doubt(search::evidence found) {
 void single_server_updater::begin_search() {
     const routing::node_id node = primary();
     has_rested_ = was_interrupted_ = false;
+    const connection* const shared = engine_.nodes().shared_connection(node);
+    const bool is_opened_for_it = script_key_ && shared != nullptr && shared->connecting();
     ask(search_.begin({.primary = engine_.router().address_of(node),
                        .is_connected = engine_.open_connections(node) != 0,
-                       .can_ask = engine_.nodes().connected(node, false),
+                       .can_ask = engine_.nodes().connected(node, false) || is_opened_for_it,
                        .means_replica = means_replica_}));
     if (search_.holds_calls()) hold(engine_.settings().suspect_after);
 }

@@ -62,7 +62,7 @@ SCENARIO_FOR(former_primary, store_that_begins_with_a_write_follows_the_redirect
     either_client c{kind, servers.settings("repeat=exactly_once&confirmed_by=1")};
     servers.replica().take_over();
     pass(1s);
-    EXPECT_EQ(ending_of(call(c, incr("n"))), "ok");
+    EXPECT_EQ(ending_of(call(c, incr("n").retry(retry_on::nothing))), "ok");
     EXPECT_EQ(call(c, get("n")).value(), "1");
 }
 
