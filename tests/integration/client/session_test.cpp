@@ -54,6 +54,7 @@ TEST_P(sessions, commands_that_change_a_connection_are_for_sessions) {
     }
     EXPECT_EQ(c.try_execute(raw("WATCH", "w")).error().which(), errc::invalid_argument);
     EXPECT_EQ(c.try_execute(raw("MONITOR")).error().which(), errc::invalid_argument);
+    EXPECT_NE(c.try_execute(raw("AUTH", "secret")).error().text().find("put the password into"), std::string::npos);
     session s = c.new_session();
     EXPECT_EQ(s.try_execute(raw("MONITOR")).error().which(), errc::invalid_argument);
     EXPECT_EQ(s.try_execute(raw("SUBSCRIBE", "x")).error().which(), errc::invalid_argument);

@@ -144,6 +144,8 @@ bool request_preparer::prepare_special(request& r) {
     if (how == handling::breaks)
         return engine_.refuse_argument(r,
                                        "the client cannot send this command, since it does not have exactly one reply");
+    if (how == handling::binds && session == nullptr && r.facts().info->id == command_id::auth)
+        return engine_.refuse_argument(r, "the client logs in by itself: put the password into its URL or its config");
     if (how == handling::binds && session == nullptr)
         return engine_.refuse_argument(r,
                                        "it changes the state of the connection, which is shared: run it in a session");
