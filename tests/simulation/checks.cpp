@@ -239,7 +239,10 @@ bool has_later_write(const history& commands, command_number n) {
     };
     return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
         const bool writes = changes_its_key(later.what) || later.transaction != 0;
-        const bool may_have_run = later.failure ? later.failure->may_have_run() : !later.recorded;
+        // The client takes an error that it does not retry for the result of a run.
+        const bool is_denied_too =
+            r.failure && *r.failure == errc::access_denied && later.failure && *later.failure == errc::access_denied;
+        const bool may_have_run = later.failure ? later.failure->may_have_run() || is_denied_too : !later.recorded;
         return writes && may_have_run && later.submitted <= r.done &&
                (is_tied_to_call(later.key) || std::ranges::any_of(later.more_keys, is_tied_to_call));
     });
@@ -262,7 +265,9 @@ void check_history(world& w, const stats& s) {
         }
         const auto fail = [&](const std::string& what) { w.judgement.fail(what + ": " + w.commands.describe(n)); };
         if (r.completions != 1) fail("a command was not completed");
-        if (is_overtaken_out_of_order(r) && !has_later_write(w.commands, n)) fail("no later write has overtaken it");
+        const bool lacks_rights = r.failure && *r.failure == errc::access_denied && is_overtaken(*r.failure);
+        if ((is_overtaken_out_of_order(r) || lacks_rights) && !has_later_write(w.commands, n))
+            fail("no later write has overtaken it");
         // A command starts again after a broken connection, and when a new map drops the node whose connection it waits
         // for. The servers cannot see that.
         if (r.most_redirects > redirects * (1 + s.refreshes) && s.disconnects == 0) {

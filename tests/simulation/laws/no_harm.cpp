@@ -287,7 +287,8 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
     const config& c = f.run.settings();
     const bool could_know = c.lanes != 1 && (c.protocol != 2 || !f.run.plan.is_single_server()) &&
                             std::ranges::any_of(f.run.calls.all(), knew_primary);
-    return (plain.met & changing) != 0 || (f.was_redirected() && !could_know);
+    const bool is_primary_usable = plain.done_with_retries <= f.call.deadline;
+    return (plain.met & changing) != 0 || (f.was_redirected() && !(could_know && is_primary_usable));
 }
 
 // A client that hears no announcements asks each second. If such a round has not ended, the next call waits for it.
@@ -327,14 +328,16 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     return std::nullopt;
 }
 
-// The client has followed its URL to the other cluster, whose state the timeline does not have, and that one is down.
+// The client has followed its URL to the other cluster, whose state the timeline does not have. The node in the error
+// has still refused commands at the end of the call.
 bool is_refused_by_neighbour(const failed_call& f) {
     if (!f.run.neighbour || !f.says("CLUSTERDOWN") || !has_url_led_to_neighbour(f.run)) return false;
-    const cluster& others = f.run.neighbour->nodes;
-    for (int i = 0; std::cmp_less(i, others.size()); ++i) {
-        if (f.failure.node() == others.at(i).at.text()) return true;
-    }
-    return false;
+    const auto is_still_down = [&f](const sighting& at) {
+        return at.foreign && at.when >= f.ended - pause_before_retry && at.refusal.starts_with("CLUSTERDOWN") &&
+               f.failure.node() == at.by->at.text();
+    };
+    return std::ranges::any_of(f.run.calls.all(),
+                               [&](const call_record& r) { return std::ranges::any_of(r.seen, is_still_down); });
 }
 
 void judge_failure(stage& s, const failed_call& f) {
