@@ -28,6 +28,11 @@ histories::workload_plan plan_for_all_tags() {
     return plan;
 }
 
+// A full server runs a removal, and refuses the next write of the same script. The record keeps that error.
+bool is_refused_within_record(const std::string& failure) {
+    return failure.starts_with("in a pipeline (") && failure.find(": OOM ") != std::string::npos;
+}
+
 }  // namespace
 
 void run_exactly_once(int faults, std::uint64_t seed) {
@@ -50,7 +55,8 @@ void run_exactly_once(int faults, std::uint64_t seed) {
     }
     const testing::store_load::findings found = work.finish();
     if (found.violation) throw std::runtime_error{*found.violation};
-    if (!found.failures.empty()) throw std::runtime_error{"a call has failed: " + found.failures.front()};
+    const auto failure = std::ranges::find_if_not(found.failures, is_refused_within_record);
+    if (failure != found.failures.end()) throw std::runtime_error{"a call has failed: " + *failure};
 }
 
 }  // namespace valkeyxx::chaos
