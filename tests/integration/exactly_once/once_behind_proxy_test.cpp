@@ -13,6 +13,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/sharding_proxy.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::testing::once_behind_proxy_test {
 namespace {
@@ -189,6 +190,7 @@ TEST(behind_proxy_with_hello, command_with_several_keys_is_refused_only_if_the_p
 
 // Envoy sends these to the server of their first key, with or without a script.
 TEST(behind_proxy_with_hello, command_or_transaction_that_is_not_divided_keeps_its_record) {
+    SKIP_WITHOUT("exactly-once transactions");
     sharding_proxy proxy{greeting_as("envoy-redis-proxy", 0), 1};
     transaction both;
     both.add(incr("{t}a"));
