@@ -1,4 +1,4 @@
-// Joins what several lanes or clients know about how one node is doing.
+// Joins what several lanes or clients know about one node: its condition, and its counts.
 #pragma once
 
 #include <algorithm>

@@ -47,7 +47,7 @@ void history::arrived(command_number n, int node, bool recorded) {
 
 void history::unasked(command_number n, int node) {
     if (!known(n) || !of(n).asked || of(n).sent_on_to != node || of(n).all_redirects > redirects_at_once) return;
-    // A MOVED for its key has named the same node meanwhile. So the client may have routed it anew after a wait.
+    // A MOVED for its key has named the same node meanwhile. So the client may have routed it again after a wait.
     constexpr std::chrono::milliseconds time_to_arrive{20};
     const auto moved = last_moved_.find({of(n).key, node});
     if (moved != last_moved_.end() && moved->second + time_to_arrive >= of(n).submitted) return;
