@@ -145,6 +145,10 @@ class router {
     [[nodiscard]] node_id head_of(node_id node) const noexcept;
     /// Whether the node was a primary, and all its slots have gone to shards that existed before.
     [[nodiscard]] bool has_merged(node_id node) const noexcept { return nodes_[node].has_merged; }
+    /// As head_of(), but `no_node` if the node has merged: it may be a replica in another shard now.
+    [[nodiscard]] node_id head_of_own_shard(node_id node) const noexcept {
+        return has_merged(node) ? no_node : head_of(node);
+    }
     /// The replicas of a primary.
     [[nodiscard]] std::span<const node_id> replicas_of(node_id primary) const noexcept;
     /// The node and all others of its shard.

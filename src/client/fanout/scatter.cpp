@@ -146,9 +146,8 @@ bool scatter::is_needless(const destination& to, const error& why) const noexcep
     if (!is_for_all_shards_ || each_ || wait_) return false;
     if (!to.follows_primary) return why.server_code() == "READONLY";
     const auto has_part = [&](routing::node_id primary) {
-        return std::ranges::any_of(destinations_, [&](const destination& other) {
-            return !router.has_merged(other.node) && router.head_of(other.node) == primary;
-        });
+        return std::ranges::any_of(
+            destinations_, [&](const destination& other) { return router.head_of_own_shard(other.node) == primary; });
     };
     return router.has_merged(to.node) && std::ranges::all_of(router.heads(), has_part);
 }

@@ -66,7 +66,7 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
         return s;
     }
     if (subject_.shard != no_node) {
-        at_ = routes.has_merged(subject_.shard) ? no_node : routes.head_of(subject_.shard);
+        at_ = routes.head_of_own_shard(subject_.shard);
         if (at_ == no_node && policy.one_server) at_ = routes.primary(0);  // it was not known as a replica
         return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
     }

@@ -238,6 +238,33 @@ SCENARIO_FOR(store, no_write_passes_an_mset_whose_keys_are_on_two_nodes, int whi
     EXPECT_EQ(call(c, get("b")).value(), kind == later_write::append ? "firstlater" : "later");
 }
 
+// The replicas of Valkey 8 know of a migration, so it goes on after a failover.
+SCENARIO_FOR(store, mset_keeps_its_place_when_the_source_of_its_slot_fails_over, bool crashes, false, true) {
+    deployment servers{{.shards = 3, .replicas = 2}};
+    async_cluster c{servers.settings(both)};
+    call(c, set("b", "old")).value();
+    pass(100ms);
+    const auto chunk = servers.world().keys.chunk_of(key_slot("b"));
+    const int target = servers.primary(1).node().index();
+    servers.primary().node().migrating[chunk] = target;
+    const auto first = start(c, raw("MSET", "b", "first", "{b}new", "first"));
+    const auto later = start(c, set("b", "later"));
+    pass(100ms);
+    EXPECT_FALSE(later.has_ended());
+
+    if (crashes) servers.primary().crash();
+    servers.replica().take_over();
+    servers.replica().node().migrating[chunk] = target;
+    pass(3s);
+    EXPECT_NE(servers.replica().count_of("MSET"), 0);
+    EXPECT_FALSE(later.has_ended());
+
+    servers.replica().node().migrating.erase(chunk);
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(call(c, get("b")).value(), "later");
+}
+
 SCENARIO_FOR(store, msets_and_sets_that_start_together_keep_their_order_while_their_slot_moves, int step_ms, 1, 7, 50) {
     deployment servers{three_shards};
     async_cluster c{servers.settings(both)};

@@ -161,7 +161,7 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
         if (from == origin::routed && e->now().node == next.node && e->enrolled == order) return true;
     }
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
-    const routing::intent wish = intent_of(engine_, r, way_of(r, node, next.asking));
+    const routing::intent wish = intent_of(engine_, r, way_of(engine_, r, node, next.asking));
     const bool is_usual = wish.way.kind == routing::way_kind::shared;
     const bool meets_records = may_meet_records(r, wish);
     if (r.order.entry == nullptr && is_usual && !meets_records && !is_watched(r, node)) return true;
@@ -181,7 +181,7 @@ bool request_order::message_keeps_order(request& r, const routing::step& next) {
     if (group >= publishers_.size()) publishers_.resize(group == 0 ? 1 : slot_count + 1, no_node);
     const routing::node_id before = publishers_[group];
     if (before != node) watch(before);
-    const routing::way_to_node way = way_of(r, node, false);
+    const routing::way_to_node way = way_of(engine_, r, node, false);
     const bool is_usual = way.kind == routing::way_kind::shared;
     if (!is_usual) watch(node);
     if (r.order.entry != nullptr || !is_usual || (troubled_ != 0 && has_messages_) || is_watched(r, node)) {

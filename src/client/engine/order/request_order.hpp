@@ -124,7 +124,7 @@ class request_order {
     /// @param in_place_of  the request that the server has refused, if that is another one
     [[nodiscard]] bool returned(request& r, returning how, const request* in_place_of = nullptr);
     /// The request has returned, and no record keeps its order any more. Its keys may be on two nodes, so it can get
-    /// TRYAGAIN while a later call runs. No call for its keys follows it closely until its slot has another primary.
+    /// TRYAGAIN while a later call runs. No call for its keys follows it closely until its slot is in another shard.
     void may_be_split(request& r) const noexcept;
     /// A request with an order_entry has a reply. True: it is a read that has run too early, and waits now.
     [[nodiscard]] bool has_run_early(request& r, reply_view reply) noexcept;
