@@ -228,7 +228,7 @@ bool once_call::does_without_record(const error& why) noexcept {
     sent_ = unrecorded_.get();
     sent_->facts().route = route_;
     sent_->order.without_record = true;
-    sent_->order.in_moving_slot = why.text().starts_with("TRYAGAIN ");
+    sent_->order.in_moving_slot = features::is_moving_slot_error(why.text());
     if (!is_safe) once_of(engine_).need_least_replicas(*sent_);
     leave_order();
     once_of(engine_).trial.end(call_);

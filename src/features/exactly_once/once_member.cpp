@@ -49,9 +49,13 @@ bool is_safe_write(const command_facts& command, std::string_view request) {
     });
 }
 
+bool is_moving_slot_error(std::string_view error) noexcept {
+    return error.starts_with("TRYAGAIN ");
+}
+
 bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept {
     if (is_safe && (refusal.starts_with("CROSSSLOT ") || refusal.starts_with("ONCEPROXY "))) return true;
-    return (is_safe || command.info->has(command_flags::of_pattern)) && refusal.starts_with("TRYAGAIN ");
+    return (is_safe || command.info->has(command_flags::of_pattern)) && is_moving_slot_error(refusal);
 }
 
 bool is_malformed(const once_member& command) noexcept {

@@ -57,8 +57,7 @@ bool is_slot_refusal(std::string_view error) noexcept {
 // While a slot moves, some writes run without a record: see skips_record_after(). A request that waited for memory
 // would hold up the writes for all slots, also the one that makes room.
 bool ends_sharing(std::string_view error) noexcept {
-    return is_slot_refusal(error) || is_proxy_error(error) || error.starts_with("TRYAGAIN ") ||
-           error.starts_with("OOM ");
+    return is_slot_refusal(error) || is_proxy_error(error) || is_moving_slot_error(error) || error.starts_with("OOM ");
 }
 
 bool fails_if_overtaken(std::string_view error) noexcept {
