@@ -318,7 +318,7 @@ void single_server_updater::change_to(const question& successor, const search::o
     place_subscriptions(old_ones, !is_down && !found.url_has_primary);
 
     if (!reports_) reports_ = engine_.report().is_first(reporter::once::new_primary);
-    engine_.report().assume_topology(engine_.topology().current());
+    if (engine_.report().active()) engine_.report().assume_topology(engine_.topology().current());
     router.replace_primary(next, found.cause == sign::redirect);
     is_changing_ = true;
     if (is_down && search_.is_learned(router.address_of(former))) router.forget_replica(former);
