@@ -156,6 +156,23 @@ TEST_F(once_unchanged, full_server_refuses_what_needs_memory_and_records_the_res
     EXPECT_EQ(done[left].value(), 1);
 }
 
+// The two writes have one record, and the first one has run.
+TEST_F(once_unchanged, write_behind_a_removal_in_its_pipeline_does_not_wait_for_memory) {
+    settings.retries = retry_on::everything;
+    client c = connected();
+    ask({"RPUSH", "jobs", "a", "b"});
+    ask({"CONFIG", "SET", "maxmemory", "1"});
+    pipeline batch;
+    const auto taken = batch.add(lpop("jobs"));
+    const auto added = batch.add(rpush("jobs", "c"));
+    const auto done = c.execute(batch);
+    EXPECT_EQ(done[taken].value(), "a");
+    ASSERT_FALSE(done[added]);
+    EXPECT_EQ(done[added].error().server_code(), "OOM");
+    EXPECT_EQ(c.statistics().retries, 0U);
+    EXPECT_EQ(ask({"LLEN", "jobs"}), "1");
+}
+
 TEST_F(once_unchanged, named_script_that_a_full_server_has_refused_runs_later) {
     client c = connected();
     const auto count = eval<std::int64_t>("return redis.call('INCR', KEYS[1])", {"n"}).exactly_once("order-1", 1h);
