@@ -19,7 +19,7 @@ from api_pages.header_page import HeaderPage
 from api_pages.names import Names, relative
 from api_pages.outline import outline
 from api_pages.public import read_api
-from api_pages.reader import Unreadable
+from header_reader import Unreadable
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = "docs/reference/api"

@@ -11,7 +11,8 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import gen_api
-from api_pages import public, reader
+import header_reader
+from api_pages import public
 
 BOX = """
 /// A box.
@@ -57,7 +58,7 @@ class InFolder(unittest.TestCase):
 
 class Reading(unittest.TestCase):
     def test_where_declarations_end(self):
-        (kind,) = reader.read("""struct s {
+        (kind,) = header_reader.read("""struct s {
             s(int a) : a_{a}, b_(a), c_<int>{} { f("}"); }
             template <class T = std::vector<int>>
                 requires requires(T t) { t.x(); } && (sizeof(T) > 1)
@@ -84,17 +85,31 @@ class Reading(unittest.TestCase):
     def test_what_it_does_not_know_is_an_error(self):
         for text in ("struct s {", "int a)", "int a, b;", "int a", "typedef int a;", "namespace a = b;",
                      'extern "C" { void f(); } void g();', "MACRO(a) void f();", "struct s {} a;"):
-            with self.subTest(text), self.assertRaisesRegex(reader.Unreadable, "line 1"):
-                reader.read(text)
+            with self.subTest(text), self.assertRaisesRegex(header_reader.Unreadable, "line 1"):
+                header_reader.read(text)
 
     def test_comment_that_would_be_lost_or_misplaced_is_an_error(self):
         for text in ("struct s { int a; /// A.\n};", "/// A.\n\nint a;", "struct s { ///< a\nint a; };",
                      "template <class T> /// A.\nvoid f();", "/** A. */ int a;"):
-            with self.subTest(text), self.assertRaisesRegex(reader.Unreadable, "line 1: .*comment"):
-                reader.read(text)
+            with self.subTest(text), self.assertRaisesRegex(header_reader.Unreadable, "line 1: .*comment"):
+                header_reader.read(text)
 
     def test_extern_variable(self):
-        self.assertEqual([each.name for each in reader.read("extern int a; extern template class b<int>;")], ["a"])
+        found = header_reader.read("extern int a; extern template class b<int>;")
+        self.assertEqual([each.name for each in found], ["a"])
+
+    def test_heading_belongs_to_the_next_declaration(self):
+        found = header_reader.read("int a;\n// --- more ---\nstatic_assert(true);\nint b;\nint c;")
+        self.assertEqual([each.heading for each in found], ["", "more", ""])
+
+    def test_namespace_is_found_however_it_is_opened(self):
+        found = header_reader.read("namespace a::b { int x; } namespace a { int y; namespace b { int z; } } "
+                                   "namespace b { int w; }")
+        self.assertEqual([each.name for each in header_reader.in_namespace(found, "a::b")], ["x", "z"])
+
+    def test_commas_in_brackets_and_literals_do_not_split(self):
+        parts = ["std::map<a, b<c, d>> m = {1, 2}", "char c = ','", "int i = f(1, 2)"]
+        self.assertEqual(header_reader.split_at_commas(",\n  ".join(parts)), parts)
 
 
 class Pages(InFolder):
@@ -135,7 +150,7 @@ class Pages(InFolder):
         self.assert_shows(self.page("namespace search { void tag(); }"), "namespace `valkeyxx::search`", "## tag")
 
     def test_public_name_in_detail_is_an_error(self):
-        with self.assertRaisesRegex(reader.Unreadable, "detail/a.hpp: box is public"):
+        with self.assertRaisesRegex(header_reader.Unreadable, "detail/a.hpp: box is public"):
             self.pages({"detail/a.hpp": header(BOX)})
 
     def test_concepts_aliases_constants_and_enums(self):
@@ -227,7 +242,8 @@ class RealHeaders(InFolder):
 
     def test_reader_finds_each_name_that_doxygen_finds(self):
         files = [file for folder in public.include_folders(gen_api.ROOT) for file in folder.rglob("*.hpp")]
-        found = {name for file in files for name in self.names_by_reader(reader.read(file.read_text()), "")}
+        found = {name for file in files
+                 for name in self.names_by_reader(header_reader.read(file.read_text()), "")}
         expected = {(scope, name) for scope, name in self.names_by_doxygen()
                     if name.isidentifier() and not public.INTERNAL_NAMESPACES.intersection(scope.split("::"))}
         self.assertGreater(len(expected), 1000)

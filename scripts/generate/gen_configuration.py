@@ -15,7 +15,7 @@ import posixpath
 import re
 import sys
 
-from read_header import Problem, declarations, plain, read_type
+from header_reader import Declaration, Unreadable, in_namespace, one_line, read
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = "docs/reference/options.md"
@@ -55,6 +55,10 @@ GROUPS = {
 }
 
 
+class Problem(Exception):
+    """Something the person at the terminal has to act on."""
+
+
 @dataclasses.dataclass
 class Option:
     name: str
@@ -68,49 +72,43 @@ class Option:
         return match[1] if match and "://" not in self.url else None
 
 
-def declared_in(text):
-    """The body of each struct in a header, and each enumeration, by name."""
-    inside = re.search(r"^namespace valkeyxx \{(.*)^\}  // namespace valkeyxx$", text, re.S | re.M)
-    if not inside:
-        raise Problem("nothing in the namespace valkeyxx")
-    structs, enums = {}, {}
-    for doc, code in declarations(inside[1]):
-        if match := re.match(r"struct (\w+) \{(.*)\};$", code, re.S):
-            structs[match[1]] = match[2]
-        elif code.startswith("enum "):
-            enum = read_type(code, doc)
-            enums[enum.name] = enum
-    return structs, enums
+def declared_in(path: pathlib.Path) -> list[Declaration]:
+    try:
+        declarations = list(in_namespace(read(path.read_text()), "valkeyxx"))
+    except Unreadable as problem:
+        raise Problem(f"{path.name}: {problem}") from None
+    if not declarations:
+        raise Problem(f"{path.name}: nothing in the namespace valkeyxx")
+    return declarations
 
 
-def all_options(root):
+def all_options(root: pathlib.Path) -> dict[str, Option]:
     """The options of all STRUCTS, by their names as seen from a `config`."""
-    structs, enums = {}, {}
-    for header in HEADERS:
-        more_structs, more_enums = declared_in((root / header).read_text())
-        structs |= more_structs
-        enums |= more_enums
+    declarations = [each for header in HEADERS for each in declared_in(root / header)]
+    structs = {each.name: each.members for each in declarations if each.kind == "struct"}
+    enums = {each.name: each.members for each in declarations if each.kind == "enum"}
     options = {}
     for struct, prefix in STRUCTS.items():
         if struct not in structs:
             raise Problem(f"there is no struct {struct}")
-        for doc, code in declarations(structs[struct]):
-            option = read_option(code, doc, enums)
-            option.name = prefix + option.name
-            options[option.name] = option
+        for member in structs[struct]:
+            if member.is_public:
+                option = read_option(member, enums)
+                option.name = prefix + option.name
+                options[option.name] = option
     return options
 
 
-def read_option(code, doc, enums):
-    match = re.match(r"(.+?) (\w+)(?: = (.*)|(\{.*\}))$", plain(code).rstrip(";").strip())
-    if not match:
-        raise Problem(f"no option with a default: {code}")
+def read_option(member: Declaration, enums: dict[str, list[Declaration]]) -> Option:
+    match = re.match(r"(.+?) (\w+)(?: = (.*)|(\{.*\}))$", one_line(member.code))
+    if not match or member.kind != "variable":
+        raise Problem(f"no option with a default: {member.code}")
     kind, name, default = match[1], match[2], match[3] or match[4]
-    meaning, _, url = " ".join(doc).partition("URL: ")
+    meaning, _, url = " ".join(member.comment_lines).partition("URL: ")
     if not (meaning or url):
         raise Problem(f"{name} is not documented")
-    meaning = " ".join(part for part in (meaning.strip(), values_text(kind, enums)) if part)
-    values = ["yes", "no"] if kind == "bool" else [value for value, _ in enums[kind].members] if kind in enums else []
+    meaning = " ".join(part for part in (meaning.strip(), values_text(enums.get(kind, []))) if part)
+    values = ["yes", "no"] if kind == "bool" else [value.name for value in enums.get(kind, [])]
     return Option(name, default_text(name, kind, default), meaning, without_values(url, values))
 
 
@@ -120,14 +118,12 @@ def without_values(url, values):
     return name if listed and set(listed.split("|")) <= {*values, "..."} else url
 
 
-def values_text(kind, enums):
+def values_text(values: list[Declaration]) -> str:
     """The values of an enumeration. Each one that has a meaning begins a line of the cell."""
-    enum = enums.get(kind)
-    if enum is None:
-        return ""
-    if not any(doc for _, doc in enum.members):
-        return "Values: " + ", ".join(f"`{name}`" for name, _ in enum.members) + "."
-    return " ".join(f"<br>`{name}`" + (f": {' '.join(doc).rstrip('.')}." if doc else "") for name, doc in enum.members)
+    if values and not any(each.comment for each in values):
+        return "Values: " + ", ".join(f"`{each.name}`" for each in values) + "."
+    return " ".join(f"<br>`{each.name}`" + (f": {' '.join(each.comment_lines).rstrip('.')}." if each.comment else "")
+                    for each in values)
 
 
 def default_text(name, kind, default):

@@ -13,7 +13,8 @@ import pathlib
 import re
 import sys
 
-from read_header import Function, Problem, Section, Type, read_header, split_at_commas
+from command_headers import Function, Section, Type, read_header
+from header_reader import Unreadable, split_at_commas
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HEADERS = "include/valkeyxx/commands"
@@ -34,6 +35,10 @@ In the signatures, an `argument` is text, a number or [another type](../../types
 `strings` is a text, a number, a braced list or any range;
 `string_pairs` may also be a map. "Not repeated if its reply is lost" describes the
 [default](../../errors.md), `repeat=at_most_once`."""
+
+
+class Problem(Exception):
+    """Something the person at the terminal has to act on."""
 
 
 class Group:
@@ -198,7 +203,7 @@ def member_line(code, doc):
 
 def type_section(kind):
     text, _ = sentences(kind.doc)
-    if kind.kind == "using":
+    if kind.kind == "alias":
         yield wrapped(" ".join(t for t in (f"Alias of `{kind.members[0][0]}`.", text) if t))
     elif kind.kind == "enum" and not any(doc for _, doc in kind.members):
         values = f"Values: {', '.join(f'`{name}`' for name, _ in kind.members)}."
@@ -284,7 +289,7 @@ def reference(root):
 def read(path):
     try:
         return read_header(path.read_text())
-    except Problem as problem:
+    except Unreadable as problem:
         raise Problem(f"{path.name}: {problem}") from None
 
 

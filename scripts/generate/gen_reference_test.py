@@ -5,7 +5,7 @@ import tempfile
 import unittest
 
 import gen_reference
-from read_header import Problem
+from gen_reference import Problem
 
 TABLE = "".join(f'{{.name = "{name}"}},\n' for name in ("GET", "SET", "CLIENT LIST", "CLIENT NO-EVICT", "ZADD", "EVAL"))
 GET = """/// The value of a key. Source: https://valkey.io/commands/get
@@ -225,9 +225,12 @@ class bound {
         self.assert_problem("fetch() does not begin", {"one": header(GET.replace("> get(", "> fetch("))})
 
     def test_what_is_not_understood_is_a_problem(self):
-        self.assert_problem("one.hpp: not understood", {"one": header(GET + "int x;\n")})
-        self.assert_problem("one.hpp: a declaration without an end", {"one": header(GET + "struct x\n")})
-        self.assert_problem("one.hpp: a { without its }", {"one": header(GET + "struct x {\n")})
+        for code in ("int x;", "enum x { a };", "union x { int a; };", "struct x : y {};", "bool operator==(x, x);",
+                     "template <class T> using x = T;", "template <class T> concept x = true;"):
+            with self.subTest(code):
+                self.assert_problem("one.hpp: not understood", {"one": header(f"{GET}{code}\n")})
+        self.assert_problem("one.hpp: line 9: a declaration without an end", {"one": header(GET + "struct x\n")})
+        self.assert_problem("one.hpp: line 5: { is not closed", {"one": header(GET + "struct x {\n")})
         self.assert_problem("one.hpp: nothing in the namespace", {"one": "// Empty.\n#pragma once\n"})
         self.assert_problem("two things of one name", {"one": header(GET + "struct get { int a = 0; };\n")})
 

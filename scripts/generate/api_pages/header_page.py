@@ -4,11 +4,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from header_reader import Declaration
+
 from .names import Names, relative
 from .outline import Section, is_type, label, last_name, qualified, walk
 from .prose import Prose, bullet, code_block, wrapped
 from .public import Header
-from .reader import Declaration
 
 WIDTH = 110  # of a signature
 NOISE = re.compile(r"\[\[(?:nodiscard|maybe_unused|VALKEYXX_\w+)[^\]]*\]\] *|\b(?:inline|friend) "

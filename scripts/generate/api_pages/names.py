@@ -5,9 +5,10 @@ import posixpath
 import re
 from dataclasses import dataclass
 
+from header_reader import Declaration, Unreadable
+
 from .outline import SPECIAL, Section, label, last_name, qualified, walk
 from .public import Api
-from .reader import Declaration, Unreadable
 
 
 @dataclass

@@ -5,8 +5,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from header_reader import TYPES, Declaration
+
 from .public import Header
-from .reader import TYPES, Declaration
 
 MOST_LISTED_FIELDS = 24  # a structure with more gets a heading for each
 SPECIAL = "constructors"  # also the destructor and the assignments
@@ -38,7 +39,7 @@ class Section:
 
 
 def anchor_of(title: str) -> str:
-    """As GitHub and the site make it."""
+    """As GitHub and the site make it. scripts/check/check_docs.py tests the links by the same rule."""
     return re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
 
 

@@ -6,8 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import reader
-from .reader import Declaration
+from header_reader import Declaration, Unreadable, introduction, read
 
 INCLUDES = ("include/valkeyxx", "components/*/include/valkeyxx")
 INTERNAL_NAMESPACES = {"detail", "clients", "resp"}
@@ -88,10 +87,10 @@ def flattened(declarations: list[Declaration], namespace: str = "") -> Iterator[
 def read_header(file: Path, path: str) -> Header:
     text = file.read_text()
     try:
-        declarations = list(flattened(reader.read(text)))
-    except reader.Unreadable as problem:
-        raise reader.Unreadable(f"{path}: {problem}") from None
-    return Header(path, reader.introduction(text), re.findall(r"#include <valkeyxx/(\S+)>", text), declarations)
+        declarations = list(flattened(read(text)))
+    except Unreadable as problem:
+        raise Unreadable(f"{path}: {problem}") from None
+    return Header(path, introduction(text), re.findall(r"#include <valkeyxx/(\S+)>", text), declarations)
 
 
 def include_folders(root: Path) -> list[Path]:
@@ -109,7 +108,7 @@ def read_api(root: Path) -> Api:
                                          if not INTERNAL_NAMESPACES.intersection(each.name.split("::"))], "")
         if "detail" in path.split("/"):
             if strays := [each.name for each in header.declarations if each.name not in ADOPTED]:
-                raise reader.Unreadable(f"{path}: {strays[0]} is public; name it in ADOPTED or in INTERNAL_NAMES")
+                raise Unreadable(f"{path}: {strays[0]} is public; name it in ADOPTED or in INTERNAL_NAMES")
             adopted += header.declarations
         elif path.startswith("commands/"):
             api.commands.append(header)

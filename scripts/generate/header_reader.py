@@ -15,6 +15,7 @@ TOKEN = re.compile(r"""
 """, re.VERBOSE | re.MULTILINE)
 CLOSING = {"(": ")", "[": "]", "{": "}"}
 NO_FUNCTIONS = ("decltype", "requires", "noexcept", "alignas", "explicit", "sizeof")
+HEADING = re.compile(r"// --- (.+?) -+")
 TYPES = ("class", "struct", "union", "enum")
 
 
@@ -45,6 +46,7 @@ class Declaration:
     name: str
     code: str  # without a body
     comment: str = ""
+    heading: str = ""  # of the line `// --- heading ---` between it and the one before
     advice: str = ""  # the `//` comment behind a deleted function, which compilers show too
     follows: bool = False  # stands directly below the one before, whose comment may be meant for both
     is_public: bool = True
@@ -53,6 +55,10 @@ class Declaration:
     parameters: str = ""  # of a function, without the parentheses
     bases: list[str] = field(default_factory=list)  # the public ones
     members: list[Declaration] = field(default_factory=list)
+
+    @property
+    def comment_lines(self) -> list[str]:
+        return [line.strip() for line in self.comment.splitlines()]
 
 
 def tokens_of(text: str) -> list[Token]:
@@ -141,7 +147,7 @@ class Reader:
 
     def scope(self, tokens: list[Token], kind: str) -> Iterator[Declaration]:
         """The declarations in a namespace or type."""
-        is_public, at, end_of_last = kind != "class", 0, 0
+        is_public, at, end_of_last, heading = kind != "class", 0, 0, ""
         comment: list[str] = []
         last: Declaration | None = None
         while at < len(tokens):
@@ -158,6 +164,8 @@ class Reader:
                 comment.append(token.text[3:].removeprefix(" "))
             elif last and re.fullmatch(" +//.*", self.text[end_of_last:token.end]):
                 last.advice = token.text if last.code.endswith("= delete") else ""
+            elif found := HEADING.fullmatch(token.text):
+                heading = found[1]
             elif token.text in ("public", "protected", "private"):
                 is_public, last = token.text == "public", None
             elif token.is_code and token.text not in (":", ";"):
@@ -166,6 +174,7 @@ class Reader:
                 between = self.text[end_of_last:token.begin]
                 if made:
                     made.comment, made.is_public = "\n".join(comment), is_public
+                    made.heading, heading = heading, ""
                     made.follows = last is not None and not re.search(r"\n\s*\n", between)
                     yield made
                 comment, last, end_of_last = [], made, tokens[at - 1].end
@@ -282,6 +291,30 @@ class Reader:
 
 def read(text: str) -> list[Declaration]:
     return list(Reader(text).scope(tokens_of(text), "namespace"))
+
+
+def in_namespace(declarations: list[Declaration], name: str) -> Iterator[Declaration]:
+    """What stands directly in `a::b`, whether that is opened at once or as `b` inside `a`."""
+    for each in declarations:
+        if each.kind == "namespace" and each.name == name:
+            yield from each.members
+        elif each.kind == "namespace" and name.startswith(f"{each.name}::"):
+            yield from in_namespace(each.members, name.removeprefix(f"{each.name}::"))
+
+
+def one_line(text: str) -> str:
+    return " ".join(text.split())
+
+
+def split_at_commas(code: str) -> list[str]:
+    """At the commas outside brackets and template arguments."""
+    tokens, parts, at, begin = tokens_of(code), [], 0, 0
+    while at < len(tokens):
+        token, at = next_part(tokens, at)
+        if token.text == ",":
+            parts.append(code[begin:token.begin])
+            begin = token.end
+    return [one_line(part) for part in (*parts, code[begin:]) if part.strip()]
 
 
 def introduction(text: str) -> str:
