@@ -172,9 +172,9 @@ bool sentinel_discovery::takes_second_try(const endpoint& sentinel, time_point n
 }
 
 void sentinel_discovery::failed(const endpoint& sentinel, const std::string& why) {
+    std::erase(connected_, sentinel);  // A silent one usually fails after the others have ended the round.
     if (!running_ || std::erase(open_, sentinel) == 0) return;
     silent_.push_back(sentinel);
-    std::erase(connected_, sentinel);
     complain(sentinel.text() + ": " + why);
 }
 
