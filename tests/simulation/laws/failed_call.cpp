@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -18,13 +19,20 @@ const call_record* last_success_before(const stage& s, const call_record& call, 
     return nullptr;
 }
 
-// It takes the connection of such a write for its slot, so that it cannot overtake it (decision 030).
+// It takes the connection of such a write for its slot, so that it cannot overtake it (decision 030). A read of two
+// slots that does so leads the later calls for both slots there.
 bool follows_confirmed_write(const stage& s, const call_record& r) {
-    const auto& all = s.calls.all();
-    return std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& earlier) {
-        return &earlier != &r && earlier.by == r.by && s.share_a_slot(earlier, r) && earlier.done >= r.started &&
-               s.most_confirmations_for(earlier) != 0;
-    });
+    std::vector<const call_record*> followers{&r};
+    for (call_number n = r.number - 1; n != 0; --n) {
+        const call_record& earlier = s.calls.of(n);
+        const auto follows = [&](const call_record* later) {
+            return s.share_a_slot(earlier, *later) && earlier.done >= later->started;
+        };
+        if (earlier.by != r.by || std::ranges::none_of(followers, follows)) continue;
+        if (s.most_confirmations_for(earlier) != 0) return true;
+        if (earlier.what == verb::read_many) followers.push_back(&earlier);
+    }
+    return false;
 }
 
 node_set node_of_error(const stage& s, const error& why) {
