@@ -291,7 +291,8 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
     return (plain.met & changing) != 0 || (f.was_redirected() && !(could_know && is_primary_usable));
 }
 
-// A client that hears no announcements asks each second. If such a round has not ended, the next call waits for it.
+// A client that hears no announcements asks each second, and one that has lost a sentinel asks at once. If such a round
+// has not ended, the next call waits for it.
 bool has_waited_for_sentinels(const failed_call& f) {
     const config& c = f.run.settings();
     // The client's question about an unknown command waits for the connection. Later calls wait behind that command.
@@ -300,10 +301,10 @@ bool has_waited_for_sentinels(const failed_call& f) {
     };
     const bool has_waited =
         f.says("for a connection") || (f.call.seen.empty() && std::ranges::any_of(f.run.calls.all(), is_unknown));
-    return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) &&
-           f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() && has_waited &&
-           f.ended - f.began <= c.command_timeout / 2 &&
-           (f.run.history.during(0, f.began, f.began) & sentinels_unwell) != 0;
+    const conditions holds_up = c.protocol == 2 || !c.sentinel_events ? sentinels_unwell : most_sentinels_unwell;
+    return f.run.plan.has_sentinels() && f.call.failed_with(errc::timed_out) && !f.failure.may_have_run() &&
+           has_waited && f.ended - f.began <= c.command_timeout / 2 &&
+           (f.run.history.during(0, f.began, f.began) & holds_up) != 0;
 }
 
 std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcome& plain) {

@@ -55,12 +55,15 @@ conditions timeline::state_of_whole() {
     if (!world_.net.resolves(name)) c |= no_new_connections;
     if (world_.nodes.names_are_outdated()) c |= world_.settings.single ? changing : no_new_connections;
     if (!world_.sentinels.agreed()) c |= changing;
+    std::size_t unwell = 0;
     for (const auto& each : world_.sentinels.all()) {
         const bool has_broken_link = std::any_of(links_.begin(), links_.end(), [&each](const auto& l) {
             return l.is_broken && &l.connection->server() == each.get();
         });
-        if (!each->runs() || has_broken_link) c |= sentinels_unwell;
+        if (!each->runs() || has_broken_link) ++unwell;
     }
+    if (unwell != 0) c |= sentinels_unwell;
+    if (2 * unwell > world_.sentinels.all().size()) c |= most_sentinels_unwell;
     return c;
 }
 

@@ -27,9 +27,10 @@ enum condition : std::uint16_t {
     changing = 256,  ///< its slots, role or address, until all nodes that run know of it
     down = 2048,     ///< its process has ended
     // These matter only to some calls.
-    refusing_reads = 4096,    ///< it is `refusing`, and not only writes
-    behind = 512,             ///< a replica does not follow its primary promptly
-    sentinels_unwell = 1024,  ///
+    refusing_reads = 4096,         ///< it is `refusing`, and not only writes
+    behind = 512,                  ///< a replica does not follow its primary promptly
+    sentinels_unwell = 1024,       ///
+    most_sentinels_unwell = 8192,  ///
 };
 /// A set of them.
 using conditions = unsigned;
