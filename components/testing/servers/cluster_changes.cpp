@@ -73,12 +73,16 @@ void valkey_cluster::replace(const cluster_node& dead) {
 
 void valkey_cluster::flush_all() {
     for (int shard = 0; shard < shards(); ++shard) {
-        // On a busy machine another node may become the primary meanwhile.
-        poll_until("replicas to flush", [&] {
-            auto admin = primary(shard).admin();
-            admin({"FLUSHALL", "SYNC"});
-            return admin({"WAIT", std::to_string(options_.replicas), "500"}) == std::to_string(options_.replicas);
-        });
+        // On a busy machine another node may become the primary meanwhile. A former primary of Redis 6.2 applies
+        // nothing for ten seconds after a failover.
+        poll_until(
+            "replicas to flush",
+            [&] {
+                auto admin = primary(shard).admin();
+                admin({"FLUSHALL", "SYNC"});
+                return admin({"WAIT", std::to_string(options_.replicas), "500"}) == std::to_string(options_.replicas);
+            },
+            std::chrono::seconds{30});
     }
 }
 
