@@ -1,6 +1,9 @@
 // A write whose connection the client has given up does not take effect after later writes.
+#include <chrono>
 #include <memory>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "scenarios/support/scenario.hpp"
 
@@ -130,6 +133,31 @@ SCENARIO_FOR(a_late_write, that_cannot_be_stopped_is_logged_once_and_fails_no_la
         EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
     }
     EXPECT_EQ(log->late_writes, 1);
+}
+
+// Two round trips for each of them would take eight seconds.
+SCENARIO(a_late_write, on_each_of_many_connections_is_stopped_at_the_same_time) {
+    constexpr int connections = 100;
+    node.set_round_trip(40ms);
+    async_client c{settings()};
+    const auto write_apart = [&](const char* text, std::chrono::milliseconds limit) {
+        std::vector<pending<result<value>>> calls;
+        calls.reserve(connections);
+        for (int i = 0; i < connections; ++i)
+            calls.push_back(start(c, raw("SET", "k" + std::to_string(i), text).apart().within(limit)));
+        std::set<std::string> endings;
+        for (const auto& each : calls) endings.insert(ending_of(each.get()));
+        return endings;
+    };
+    ASSERT_EQ(write_apart("start", 5s), std::set<std::string>{"ok"});
+    node.connections.hold_packets();
+    ASSERT_EQ(write_apart("old", 100ms), std::set<std::string>{"timed_out, may have run"});
+    c.disconnect();
+    EXPECT_EQ(write_apart("new", 1s), std::set<std::string>{"ok"});
+    EXPECT_EQ(node.count_of("CLIENT KILL"), connections);
+    node.connections.release_packets();
+    pass(1s);
+    for (int i = 0; i < connections; ++i) EXPECT_EQ(node.value_of("k" + std::to_string(i)), "new");
 }
 
 // The connection of the other client has the ID of the lost one at the successor, and is as old.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <new>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -223,8 +224,8 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
     return refuses_repeat(r, node);
 }
 
-// One question covers all connections. Those that the server still has are closed one at a time: when a fence is
-// lifted, the requests that wait come back for the next one.
+// One question covers all connections. The client has the server close all that it still lists, and reads one of the
+// answers. When that fence is lifted, the requests that wait come back, and the next list shows the others.
 void write_fences::ask_next(routing::node_id node) {
     const auto is_closed = [node](const fence& f) { return f.node == node && f.now == state::closed; };
     std::vector<std::int64_t> clients;
@@ -291,22 +292,28 @@ void write_fences::conclude(routing::node_id node, const result<reply_view>& ans
                                    : base::brief_error(errc::unexpected_reply,
                                                        "the answer does not show whether the connection is closed"));
     }
-    const fence* to_close = nullptr;
+    std::vector<std::int64_t> to_close;
+    to_close.reserve(all_.size());
     for (auto next = all_.begin(); next != all_.end();) {
         const auto f = next++;
         if (f->node != node || f->now != state::asking) continue;
         if (!is_clear || !is_list || !is_listed(*f, at, *answer)) {
             lift(f);
-        } else if (to_close == nullptr) {
-            to_close = &*f;
         } else {
-            f->now = state::closed;
+            if (!to_close.empty()) f->now = state::closed;
+            to_close.push_back(f->client_id);
         }
     }
-    if (to_close == nullptr) return;
-    routing::query kill = routing::about_connections(command_id::client_kill, {&to_close->client_id, 1});
+    if (to_close.empty()) return;
+    const auto deadline = io::clock::now() + engine_.settings().command_timeout;
+    const auto kill = [](const std::int64_t& client) {
+        return routing::about_connections(command_id::client_kill, {&client, 1});
+    };
+    for (const std::int64_t client : std::span{to_close}.subspan(1))
+        engine_.queries().ask_beside(*at.query, kill(client), deadline);
+    routing::query first = kill(to_close.front());
     at.asked = command_id::client_kill;
-    at.query->ask_same_server(std::move(kill), io::clock::now() + engine_.settings().command_timeout);
+    at.query->ask_same_server(std::move(first), deadline);
 }
 
 }  // namespace valkeyxx::clients

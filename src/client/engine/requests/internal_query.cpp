@@ -61,9 +61,8 @@ void internal_query::ask(io::time_point deadline) noexcept {
     owner().dispatcher().ask(*this);
 }
 
-void internal_query::ask_same_server(routing::query what, io::time_point deadline) noexcept {
-    connection& on = *wire.on;
-    what_ = std::move(what);
+void internal_query::ask_beside(const internal_query& answered, io::time_point deadline) noexcept {
+    connection& on = *answered.wire.on;
     what_.has_own_connection = on.exclusive();
     begin(deadline);
     route.attempt.reset({.pinned = node_});
@@ -71,7 +70,7 @@ void internal_query::ask_same_server(routing::query what, io::time_point deadlin
     owner().timers().add(*this, deadline);
     owner().proceed(*this, [&] {
         if (on.withholds(what_.info->id)) return owner().fail(*this, routing::not_asked(), executed::no);
-        if (on.awaits_renewal())
+        if (on.awaits_renewal() || !on.ready())
             return owner().fail(*this, error{errc::connection_lost, "the client leaves this server"}, executed::no);
         on.submit_question(*this, false);
     });

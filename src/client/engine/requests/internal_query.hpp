@@ -35,7 +35,12 @@ class internal_query final : public request {
         ask(deadline);
     }
     /// For the handler of a reply: sends another command on the same connection, and so to the same server.
-    void ask_same_server(routing::query what, io::time_point deadline) noexcept;
+    void ask_same_server(routing::query what, io::time_point deadline) noexcept {
+        what_ = std::move(what);
+        ask_beside(*this, deadline);
+    }
+    /// For the handler of a reply to `answered`: sends this query on the same connection.
+    void ask_beside(const internal_query& answered, io::time_point deadline) noexcept;
     /// For the handler of a reply.
     [[nodiscard]] const connection& answered_on() const noexcept { return *wire.on; }
 
