@@ -7,6 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/pubsub/monitor_hub.hpp"
+#include "protocol/handshake.hpp"
 #include "protocol/monitor_line.hpp"
 #include "routing/own_queries.hpp"
 #include "topology/node_facts.hpp"
@@ -114,7 +115,10 @@ bool monitor_link::on_reply(reply_view reply) noexcept {
         said_at_.pop_front();
     }
     if (!std::exchange(asked_, false)) {
-        if (reply.is_error()) may_ask_role_ = hides_role_ = false;
+        if (reply.is_error()) {
+            hides_role_ = false;
+            may_ask_role_ = may_ask_role_ && protocol::is_refused_for_now(reply);
+        }
         if (topology::says_replica(reply)) hub_.at_replica(*this);
         return true;
     }
