@@ -103,9 +103,8 @@ std::string shown(reply_view reply) {
     return all;
 }
 
-bool may_be_locked_out(const world& w) {
-    const auto& planned = w.settings.faults;
-    return std::any_of(planned.begin(), planned.end(), [](const auto& f) { return f.kind == fault::locked_out; });
+bool is_planned(const world& w, fault kind) {
+    return std::ranges::any_of(w.settings.faults, [kind](const auto& f) { return f.kind == kind; });
 }
 
 bool is_overtaken(const error& why) {
@@ -185,7 +184,7 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
             expected = rejected || w.settings.client.max_retries < 1000 || (r.pipeline != 0 && is_overtaken(why));
             break;
         case errc::authentication_failed:
-            expected = rejected || may_be_locked_out(w) || w.settings.client.max_retries < 1000;
+            expected = rejected || is_planned(w, fault::locked_out) || w.settings.client.max_retries < 1000;
             break;
         default:
             break;
@@ -197,7 +196,9 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
         w.judgement.fail("said not to have run, but it has: " + w.commands.describe(n));
     }
     const bool gave_up = why == errc::connection_lost && r.done < r.deadline;
-    if (r.exactly_once && gave_up && w.settings.client.max_retries >= 1000 &&
+    // A single server runs a write for several slots without its record once it has refused such a record.
+    const bool may_lack_record = w.settings.single && !r.more_keys.empty() && is_planned(w, fault::few_rights);
+    if (r.exactly_once && !may_lack_record && gave_up && w.settings.client.max_retries >= 1000 &&
         why.text().find("the server closed the connection each time") == std::string::npos) {
         w.judgement.fail("ends with its connection, though it could be sent again: " + w.commands.describe(n));
     }
@@ -240,9 +241,7 @@ bool has_later_write(const history& commands, command_number n) {
     return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
         const bool writes = changes_its_key(later.what) || later.transaction != 0;
         // The client takes an error that it does not retry for the result of a run.
-        const bool is_denied_too =
-            r.failure && *r.failure == errc::access_denied && later.failure && *later.failure == errc::access_denied;
-        const bool may_have_run = later.failure ? later.failure->may_have_run() || is_denied_too : !later.recorded;
+        const bool may_have_run = later.failure ? later.failure->executed() != executed::no : !later.recorded;
         return writes && may_have_run && later.submitted <= r.done &&
                (is_tied_to_call(later.key) || std::ranges::any_of(later.more_keys, is_tied_to_call));
     });
