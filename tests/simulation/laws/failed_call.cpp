@@ -7,12 +7,12 @@
 namespace valkeyxx::simulation::laws {
 namespace {
 
-// Of the calls that were made in the ways up to `widest`.
-const call_record* last_success_before(const stage& s, const call_record& call, way widest) {
+// Of the calls that were made in the ways up to `widest`, and have ended by then.
+const call_record* last_success_before(const stage& s, const call_record& call, way widest, time_point by) {
     for (call_number n = call.number - 1; n != 0; --n) {
         const call_record& r = s.calls.of(n);
         const bool alike = r.by == call.by && r.key == call.key && r.is_keyless() == call.is_keyless();
-        if (!alike || !r.succeeded() || *r.done > call.started || r.how > widest) continue;
+        if (!alike || !r.succeeded() || *r.done > by || r.how > widest) continue;
         const sighting* const run = r.last_run();
         if (run != nullptr && run->in_service) return &r;
     }
@@ -75,7 +75,7 @@ failed_call::failed_call(const stage& of, const call_record& r)
     : run{of},
       call{r},
       failure{*r.failure},
-      last_success{last_success_before(of, r, way::alone)},
+      last_success{last_success_before(of, r, way::alone, r.started)},
       began{r.started},
       ended{*r.done} {
     for (const sighting& at : r.seen) {
@@ -91,8 +91,12 @@ failed_call::failed_call(const stage& of, const call_record& r)
         nodes |= run.nodes_for(other);
     }
     // A session may be in another lane than other calls for its key.
-    const call_record* const at_owner =
-        last_success_before(run, r, run.settings().lanes == 1 ? way::session : way::transaction);
+    const way widest = run.settings().lanes == 1 ? way::session : way::transaction;
+    const call_record* at_owner = last_success_before(run, r, widest, r.started);
+    // Behind one address, a new connection can reach the successor first. The shared one is left when it is suspected.
+    if (at_owner != nullptr && run.plan.is_single_server() && needs_own_connection(run, *at_owner) &&
+        !needs_own_connection(run, r))
+        at_owner = last_success_before(run, r, widest, r.started - run.settings().suspect_after);
     if (at_owner != nullptr) informed = at_owner->started;
     wrongly_named = node_of_error(run, failure) & named_by_primary(*this);
     former_nodes =

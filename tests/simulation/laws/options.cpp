@@ -179,7 +179,10 @@ class option_check {
                    (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });
         if (!at_replica) return;
-        if (is_by_url()) return stage_.found.except(excuse::other_rule);
+        // In RESP2, only ROLE shows that a new connection is at a replica, and a server that runs a script refuses it.
+        const bool is_untold =
+            stage_.plan.has_sentinels() && stage_.settings().protocol == 2 && stage_.has_fault(fault::script_runs);
+        if (is_by_url() || is_untold) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
     }
 
