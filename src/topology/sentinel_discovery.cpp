@@ -86,6 +86,7 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
              says.state.other_sentinels >= rules_.min_other_sentinels;
     t.report = std::move(says);
     const bool news = found_ && t.unfit.empty() && t.report.state.epoch > found_->epoch;
+    if (!contains(connected_, sentinel)) connected_.push_back(sentinel);
     if (!expected) return news && !running_;
     if (t.report.primary) may_pass_ = true;
     if (t.unfit.empty()) {
@@ -96,7 +97,6 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
     // If its primary is down, the others may know a later one.
     if ((t.unfit.empty() || t.down) && (!found_ || (!verdict_.empty() && roster_.is_seed(sentinel))))
         call_in(t.report.peers);
-    if (!contains(connected_, sentinel)) connected_.push_back(sentinel);
     // The same sentinel may have answered already, under another address.
     const bool again =
         std::any_of(heard_.begin(), heard_.end(), [&](const testimony& other) { return other.voter == t.voter; });

@@ -102,6 +102,20 @@ TEST_F(outdated, sentinel_that_has_failed_after_a_round_has_no_old_connection_to
     EXPECT_EQ(known.next(now + 1250ms).what, what::keep);
 }
 
+TEST_F(outdated, sentinel_that_has_answered_after_a_round_has_an_old_connection_to_wait_for) {
+    for (const endpoint& by : {foo, bar}) known.answered(by, says(by, a, 1), now);
+    known.role_told(a, role::primary);
+    EXPECT_EQ(known.next(now).what, what::keep);
+    known.failed(baz, "timed out");
+    known.answered(baz, says(baz, a, 1), now);
+
+    known.begin(now + 1s);
+    known.failed(foo, "refused");
+    known.answered(bar, says(bar, a, 1), now + 1s);
+    known.role_told(a, role::primary);
+    EXPECT_EQ(known.next(now + 2s).what, what::wait);
+}
+
 TEST_F(outdated, primary_is_left_although_its_successor_is_down) {
     for (const endpoint& by : {foo, bar, baz}) known.answered(by, down(says(by, b, 2)), now);
     EXPECT_EQ(known.next(now).what, what::adopt);
