@@ -85,6 +85,7 @@ void monitor_link::on_ready(int /*protocol*/) noexcept {
 void monitor_link::on_lost(const error& why) noexcept {
     const bool was_live = std::exchange(state_, state::waiting) == state::live;
     said_at_.clear();
+    replies_until_role_ = 0;
     hides_role_ = false;
     engine& e = hub_.owner();
     e.timers().add(*this, io::clock::now() + delays_.next(e.router().random()));
@@ -115,9 +116,10 @@ bool monitor_link::on_reply(reply_view reply) noexcept {
         said_at_.pop_front();
     }
     if (!std::exchange(asked_, false)) {
-        if (reply.is_error()) {
+        const bool is_to_role = replies_until_role_ != 0 && --replies_until_role_ == 0;
+        if (is_to_role && reply.is_error()) {
             hides_role_ = false;
-            may_ask_role_ = may_ask_role_ && protocol::is_refused_for_now(reply);
+            may_ask_role_ = protocol::is_refused_for_now(reply);
         }
         if (topology::says_replica(reply)) hub_.at_replica(*this);
         return true;
@@ -136,8 +138,9 @@ bool monitor_link::on_reply(reply_view reply) noexcept {
 }
 
 void monitor_link::ask_for_role() {
-    if (!well() || !may_ask_role_ || connection_->paused()) return;
+    if (!well() || !may_ask_role_ || replies_until_role_ != 0 || connection_->paused()) return;
     say(routing::query_of(routing::question::role).bytes);
+    replies_until_role_ = said_at_.size();
     hides_role_ = true;
 }
 

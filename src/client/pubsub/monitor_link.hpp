@@ -1,6 +1,7 @@
 // The connection by which one node reports its commands (MONITOR). It reconnects by itself.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -61,6 +62,7 @@ class monitor_link final : private push_listener, private timed {
     bool may_ask_role_ = true;
     bool hides_role_ = false;             // the server will report the ROLE of this link
     std::deque<io::time_point> said_at_;  // of the commands without a reply
+    std::size_t replies_until_role_ = 0;  // with the one to ROLE; 0: none is awaited
     io::time_point sure_{};
 
     routing::backoff delays_;

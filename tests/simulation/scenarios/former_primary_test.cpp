@@ -182,17 +182,16 @@ SCENARIO(moving_name, shared_connection_follows_one_that_has_reached_the_new_pri
     EXPECT_EQ(ending, "ok");
 }
 
-SCENARIO_FOR(moving_name, monitor_follows_its_url, bool after_a_long_script, false, true) {
+SCENARIO_FOR(moving_name, monitor_follows_its_url, std::string_view refusal_before, "none", "BUSY", "NOPERM for PING") {
     async_client c{settings()};
     const auto monitor = c.command_monitor();
     pass(1s);
     EXPECT_EQ(servers.primary().count_of("MONITOR"), 1);
-    if (after_a_long_script) {
-        auto& busy = servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::script_runs)];
-        busy = 100;
-        pass(7s);
-        busy = 0;
-    }
+    auto& node = servers.primary().node();
+    if (refusal_before == "BUSY") node.trouble[static_cast<std::size_t>(simulation::fault::script_runs)] = 100;
+    if (refusal_before == "NOPERM for PING") node.forbidden = {"PING"};
+    pass(7s);
+    node.trouble = {};
     fail_over();
     pass(30s);
     EXPECT_GT(servers.replica().count_of("MONITOR"), 0);
