@@ -266,6 +266,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void avoid_address() noexcept { connector_.avoid_address(); }
     /// Whether it is closed after its last reply, because of renew().
     [[nodiscard]] bool awaits_renewal() const noexcept { return queue_.is_parked(parked_by::renewal); }
+    /// The same for any reason. What is submitted now goes to the next connection.
+    [[nodiscard]] bool awaits_replacement() const noexcept { return queue_.awaits_replacement(); }
     /// The same as renew() if its address is known to lead to another server now, or if no messages reach this one.
     /// Called when no reply is on the stack. Requires ready().
     void leave_server(const error& why);

@@ -136,8 +136,9 @@ SCENARIO_FOR(a_late_write, that_cannot_be_stopped_is_logged_once_and_fails_no_la
 }
 
 // Two round trips for each of them would take eight seconds.
-SCENARIO(a_late_write, on_each_of_many_connections_is_stopped_at_the_same_time) {
+SCENARIO_FOR(a_late_write, on_each_of_many_connections_delays_the_next_only_once, bool may_kill, true, false) {
     constexpr int connections = 100;
+    if (!may_kill) node.node().forbidden = {"CLIENT|KILL"};
     node.set_round_trip(40ms);
     async_client c{settings()};
     const auto write_apart = [&](const char* text, std::chrono::milliseconds limit) {
@@ -155,6 +156,8 @@ SCENARIO(a_late_write, on_each_of_many_connections_is_stopped_at_the_same_time) 
     c.disconnect();
     EXPECT_EQ(write_apart("new", 1s), std::set<std::string>{"ok"});
     EXPECT_EQ(node.count_of("CLIENT KILL"), connections);
+    EXPECT_EQ(log->late_writes, may_kill ? 0 : 1);
+    if (!may_kill) return;
     node.connections.release_packets();
     pass(1s);
     for (int i = 0; i < connections; ++i) EXPECT_EQ(node.value_of("k" + std::to_string(i)), "new");

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <new>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -293,26 +292,31 @@ void write_fences::conclude(routing::node_id node, const result<reply_view>& ans
                                                        "the answer does not show whether the connection is closed"));
     }
     std::vector<std::int64_t> to_close;
-    to_close.reserve(all_.size());
     for (auto next = all_.begin(); next != all_.end();) {
         const auto f = next++;
         if (f->node != node || f->now != state::asking) continue;
-        if (!is_clear || !is_list || !is_listed(*f, at, *answer)) {
+        if (!is_clear || (is_list ? !is_listed(*f, at, *answer) : f->client_id == at.killed)) {
             lift(f);
-        } else {
-            if (!to_close.empty()) f->now = state::closed;
+        } else if (is_list) {
             to_close.push_back(f->client_id);
+        } else {
+            f->now = state::closed;
         }
     }
-    if (to_close.empty()) return;
+    if (!to_close.empty()) kill(at, to_close);
+}
+
+// The shared connection may hold a second question back until it is replaced, and so gets only one.
+void write_fences::kill(at_node& at, std::span<const std::int64_t> clients) {
     const auto deadline = io::clock::now() + engine_.settings().command_timeout;
-    const auto kill = [](const std::int64_t& client) {
-        return routing::about_connections(command_id::client_kill, {&client, 1});
+    const auto query_for = [clients](std::size_t i) {
+        return routing::about_connections(command_id::client_kill, clients.subspan(i, 1));
     };
-    for (const std::int64_t client : std::span{to_close}.subspan(1))
-        engine_.queries().ask_beside(*at.query, kill(client), deadline);
-    routing::query first = kill(to_close.front());
+    for (std::size_t i = 1; i < clients.size() && at.query->answered_on().exclusive(); ++i)
+        engine_.queries().ask_beside(*at.query, query_for(i), deadline);
+    routing::query first = query_for(0);
     at.asked = command_id::client_kill;
+    at.killed = clients.front();
     at.query->ask_same_server(std::move(first), deadline);
 }
 

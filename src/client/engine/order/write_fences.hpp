@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <list>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 
@@ -85,6 +86,7 @@ class write_fences final : private timed {
     struct at_node {
         std::optional<internal_query> query;
         command_id asked = command_id::client_list;
+        std::int64_t killed = 0;  // the connection that the query closes
         io::time_point asked_at{};
         bool has_failed = false;  // the last query has not reached the server
         bool is_busy = false;     // the server has put it off
@@ -100,6 +102,7 @@ class write_fences final : private timed {
     void ask_next(routing::node_id node);
     void told(routing::node_id node, const result<reply_view>& answer);
     void conclude(routing::node_id node, const result<reply_view>& answer);
+    void kill(at_node& at, std::span<const std::int64_t> clients);
     [[nodiscard]] static bool is_listed(const fence& f, const at_node& at, reply_view list);
     void cannot_close(routing::node_id node, const error& why) noexcept;
     void warn(routing::node_id node, const error& why) noexcept;

@@ -70,7 +70,7 @@ void internal_query::ask_beside(const internal_query& answered, io::time_point d
     owner().timers().add(*this, deadline);
     owner().proceed(*this, [&] {
         if (on.withholds(what_.info->id)) return owner().fail(*this, routing::not_asked(), executed::no);
-        if (on.awaits_renewal() || !on.ready())
+        if (on.awaits_replacement() || !on.ready())
             return owner().fail(*this, error{errc::connection_lost, "the client leaves this server"}, executed::no);
         on.submit_question(*this, false);
     });
