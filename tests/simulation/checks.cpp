@@ -197,7 +197,9 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
     }
     const bool gave_up = why == errc::connection_lost && r.done < r.deadline;
     // A single server runs a write for several slots without its record once it has refused such a record.
-    const bool may_lack_record = w.settings.single && !r.more_keys.empty() && is_planned(w, fault::few_rights);
+    const auto is_in_other_slot = [&](std::size_t key) { return w.keys.keys()[key].slot != w.keys.keys()[r.key].slot; };
+    const bool may_lack_record =
+        w.settings.single && std::ranges::any_of(r.more_keys, is_in_other_slot) && is_planned(w, fault::few_rights);
     if (r.exactly_once && !may_lack_record && gave_up && w.settings.client.max_retries >= 1000 &&
         why.text().find("the server closed the connection each time") == std::string::npos) {
         w.judgement.fail("ends with its connection, though it could be sent again: " + w.commands.describe(n));

@@ -174,14 +174,14 @@ class option_check {
         if (stage_.replicas_may_answer(r)) return;
         const bool other_gets_may = !stage_.settings().cache.enabled || stage_.plan.shares.target != 0;
         if (r.what == verb::cached_read && other_gets_may) return;  // a GET at a replica may be another call's
-        const bool at_replica = std::any_of(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
+        const auto at_replica = std::find_if(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
             return at.ran && !at.ambiguous && !at.as_primary &&
                    (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });
-        if (!at_replica) return;
-        // In RESP2, only ROLE shows that a new connection is at a replica, and a server that runs a script refuses it.
-        const bool is_untold =
-            stage_.plan.has_sentinels() && stage_.settings().protocol == 2 && stage_.has_fault(fault::script_runs);
+        if (at_replica == r.seen.end()) return;
+        // In RESP2, only ROLE shows that a new connection is at a replica.
+        const auto& session = at_replica->on->state();
+        const bool is_untold = stage_.plan.has_sentinels() && session.protocol == 2 && session.was_refused_role;
         if (is_by_url() || is_untold) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
     }

@@ -34,8 +34,9 @@ struct server_session {
     bool read_only = false;       ///< READONLY
     bool takes_redirect = false;  ///< CLIENT CAPA redirect
     bool began_at_replica = false;
-    bool given_up = false;  ///< the client has closed the connection: what still arrives is old
-    bool closes = false;    ///< the server does so after its reply
+    bool was_refused_role = false;  ///< the server was busy or loading when it got ROLE
+    bool given_up = false;          ///< the client has closed the connection: what still arrives is old
+    bool closes = false;            ///< the server does so after its reply
     int protocol = 2;
     std::int64_t id = 0;  ///< among the clients of this process
     time_point since{};

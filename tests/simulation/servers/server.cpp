@@ -95,7 +95,10 @@ std::optional<rejection> rejected(call& c, const known_command& k, unsigned& tra
     }
     // In a transaction nothing is queued when memory is full.
     if (transactions::queues(c, k)) traits |= needs_memory;
-    if (auto why = refusal(c, traits)) return rejection{*std::move(why)};
+    if (auto why = refusal(c, traits)) {
+        if (c.words[0] == "ROLE") c.s.was_refused_role = true;
+        return rejection{*std::move(why)};
+    }
     if (c.s.protocol == 2 && c.s.subscribed() && (traits & while_subscribed) == 0) {
         return rejection{"ERR Can't execute '" + lower_name(k) +
                          "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"};
