@@ -10,11 +10,15 @@
 #include <string>
 #include <vector>
 
+#include <boost/asio/use_future.hpp>
+
 #include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "integration/fixtures/servers/reply_losing_proxy.hpp"
 #include "support/features.hpp"
+
+#include <valkeyxx/asio.hpp>
 
 namespace valkeyxx::testing::guarantees_test {
 namespace {
@@ -247,6 +251,32 @@ TEST_F(silent_connection, write_that_has_timed_out_does_not_undo_a_later_one) {
     EXPECT_FALSE(is_connected(id)) << "its SET could still take effect";
     proxy().clear();
     EXPECT_EQ(client.execute(get("{t}k")), "new");
+}
+
+TEST_F(silent_connection, each_of_many_with_a_write_is_closed_before_the_next_write) {
+    constexpr std::size_t count = 10;
+    settings.suspect_after = 1min;  // only disconnect() closes them
+    async_cluster client{settings};
+    std::vector<async_session> sessions;
+    std::vector<std::int64_t> ids;
+    while (sessions.size() < count) {
+        async_session& own = sessions.emplace_back(client.new_session());
+        own.execute(raw("WATCH", "{t}k"), boost::asio::use_future).get();
+        ids.push_back(own.execute(raw<std::int64_t>("CLIENT", "ID"), boost::asio::use_future).get());
+    }
+    proxy().forget_open(true, true);
+    std::vector<std::future<value>> writes;
+    writes.reserve(count);
+    for (async_session& own : sessions)
+        writes.push_back(own.execute(raw("SET", "{t}k", "old"), boost::asio::use_future));
+    wait_until_sent(client, count);
+    client.disconnect();
+    for (auto& write : writes) EXPECT_THROW(write.get(), std::exception);
+
+    client.execute(set("{t}k", "new"), boost::asio::use_future).get();
+    for (const std::int64_t id : ids) EXPECT_FALSE(is_connected(id)) << "its SET could still take effect";
+    proxy().clear();
+    EXPECT_EQ(client.execute(get("{t}k"), boost::asio::use_future).get(), "new");
 }
 
 // The client reads the age of the lost connection so late that a connection of that age would be a newer one.
