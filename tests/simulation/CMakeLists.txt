@@ -13,7 +13,18 @@ list(FILTER client EXCLUDE REGEX "/api/optimistic")
 add_library(valkeyxx_client_simulated OBJECT ${client})
 target_include_directories(valkeyxx_client_simulated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${root})
 target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::headers)
-valkeyxx_compiled_together(valkeyxx_client_simulated 100)
+# In the parts of the library. Together with the engine, the calls of client/api that are marked gnu::flatten would
+# inline all of it, and GCC 12 would crash.
+foreach(file IN LISTS client)
+  set(part engine)
+  if(file MATCHES "/src/client/(api|pubsub)/")
+    set(part api)
+  elseif(file MATCHES "/src/client/discovery/")
+    set(part discovery)
+  endif()
+  set_source_files_properties(${file} PROPERTIES UNITY_GROUP ${part})
+endforeach()
+set_target_properties(valkeyxx_client_simulated PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
 valkeyxx_warnings(valkeyxx_client_simulated)
 target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice the time to compile
 target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
