@@ -100,12 +100,21 @@ def missing_tests(test: str) -> list[str]:
 
 
 def with_switch_for_lua() -> dict[str, str]:
-    """Lua runs in the server. So its text has both forms, and the constructor of `script` keeps one of them."""
-    file = "src/commands/script.cpp"
+    """Lua runs in the server. So its text has both forms, and the client keeps one of them: in the constructor of
+    `script`, and for the script of hashes, which is only a text."""
+    choose = "::valkeyxx::testing::chosen_lua"
+    constructor = "script::script(std::string text) {"
+    hash_script = "std::string_view hash_script_text() noexcept {"
+    changes = {
+        "src/commands/script.cpp": (constructor, f"{constructor}\n    text = {choose}(std::move(text));"),
+        "src/command_core/library_calls.cpp": (
+            hash_script,
+            "std::string_view both_hash_scripts() noexcept;\n"
+            f"{hash_script} static const auto text = {choose}(std::string{{both_hash_scripts()}}); return text; }}\n"
+            "std::string_view both_hash_scripts() noexcept {"),
+    }
     try:
-        return {file: replaced_once((ROOT / file).read_text(), "script::script(std::string text) {",
-                                    "script::script(std::string text) {\n"
-                                    "    text = ::valkeyxx::testing::chosen_lua(std::move(text));", file)}
+        return {file: replaced_once((ROOT / file).read_text(), old, new, file) for file, (old, new) in changes.items()}
     except (OSError, ValueError) as problem:
         sys.exit(f"{problem}\n\nAdapt with_switch_for_lua() in scripts/test/mutate.py to the code.")
 
