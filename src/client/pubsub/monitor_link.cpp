@@ -116,7 +116,8 @@ bool monitor_link::on_reply(reply_view reply) noexcept {
         said_at_.pop_front();
     }
     if (!std::exchange(asked_, false)) {
-        const bool is_to_role = replies_until_role_ != 0 && --replies_until_role_ == 0;
+        const bool is_to_role = replies_until_role_ == 1;
+        if (replies_until_role_ != 0) --replies_until_role_;
         if (is_to_role && reply.is_error()) {
             hides_role_ = false;
             may_ask_role_ = protocol::is_refused_for_now(reply);
