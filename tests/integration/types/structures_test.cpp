@@ -161,7 +161,9 @@ TEST_P(structure, loses_no_update_of_concurrent_writers) {
 // A caller answers a conflict by applying its change again.
 TEST_P(structure, a_lost_reply_is_not_reported_as_a_conflict) {
     servers.lose_next_reply("EVAL");
-    EXPECT_TRUE(c.try_execute(update(ada)).error().may_have_run());
+    const error lost = c.try_execute(update(ada)).error();
+    EXPECT_EQ(lost.which(), errc::connection_lost);
+    EXPECT_TRUE(lost.may_have_run());
     servers.lose_next_reply("EVAL");
     EXPECT_EQ(c.execute(update(stored()).exactly_once()).version, 2);
     EXPECT_EQ(servers.lost_replies(), 2);
