@@ -209,6 +209,7 @@ TEST_F(cli_pipe, counts_apart_what_may_have_run) {
     slow_run run{folder_, {"--deadline", "2s"}};
     run.write("INCR counter\n");
     poll_until("a connection", [] { return keys() == 1; });
+    silent.admin()({"PING"});  // A server can report the key before it has sent the reply to INCR.
     silent.pause();
     run.write("INCR counter\nINCR counter\n");
     run.end_input();
