@@ -211,7 +211,7 @@ void blocking_call::answered(reply_view reply) {
     if (from_ != start::unknown || next_answer_ == streams_.size()) return;
     stream& s = streams_[next_answer_++];
     if (!s.last.empty()) return;
-    if (reply.is_error() && routing::read_redirect(reply.text()).kind != routing::rejection::none)
+    if (reply.is_error() && routing::read_rejection(reply.text()) != routing::rejection::none)
         return;  // XREAD gets the same
     if (asks_ != question::xread && is_refusal(reply)) {
         asks_ = question::xrevrange_refused;

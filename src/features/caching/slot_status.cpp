@@ -6,7 +6,7 @@ namespace valkeyxx::features {
 
 slot_status slot_status_of(reply_view answer) {
     if (!answer.is_error()) return slot_status::serves;
-    switch (routing::read_redirect(answer.text()).kind) {
+    switch (routing::read_rejection(answer.text())) {
         case routing::rejection::none:
         case routing::rejection::no_script:
         case routing::rejection::no_replicas:

@@ -7,8 +7,10 @@
 #include "command_core/keys.hpp"
 #include "command_core/module_table.hpp"
 #include "command_core/table.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::features {
 namespace {
@@ -49,12 +51,16 @@ bool is_safe_write(const command_facts& command, std::string_view request) {
     });
 }
 
+bool is_slot_refusal(std::string_view error) noexcept {
+    return error.starts_with("CROSSSLOT ");
+}
+
 bool is_moving_slot_error(std::string_view error) noexcept {
-    return error.starts_with("TRYAGAIN ");
+    return routing::read_rejection(error) == routing::rejection::try_again;
 }
 
 bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept {
-    if (is_safe && (refusal.starts_with("CROSSSLOT ") || refusal.starts_with("ONCEPROXY "))) return true;
+    if (is_safe && (is_slot_refusal(refusal) || is_proxy_error(refusal))) return true;
     return (is_safe || command.info->has(command_flags::of_pattern)) && is_moving_slot_error(refusal);
 }
 

@@ -44,6 +44,8 @@ bool has_optional_record(const command_facts& command) noexcept;
 /// still undo the write of another client, so it gets a record if the caller wants that and the server allows it.
 bool is_safe_write(const command_facts& command, std::string_view request);
 
+/// Whether the error shows that the server keeps slots apart, although it has seemed to be one server.
+bool is_slot_refusal(std::string_view error) noexcept;
 /// Whether the server refuses a request since its keys or its record are on two nodes.
 bool is_moving_slot_error(std::string_view error) noexcept;
 /// Whether the write runs without its record after this refusal, instead of failing or waiting until its slot has

@@ -50,10 +50,6 @@ void take_group(std::span<const sharing_call> all, std::size_t first, const shar
     }
 }
 
-bool is_slot_refusal(std::string_view error) noexcept {
-    return error.starts_with("CROSSSLOT ");
-}
-
 // While a slot moves, some writes run without a record: see skips_record_after(). A request that waited for memory
 // would hold up the writes for all slots, also the one that makes room.
 bool ends_sharing(std::string_view error) noexcept {

@@ -38,8 +38,6 @@ struct sharing_scope {
 void take_group(std::span<const sharing_call> all, std::size_t first, const sharing_scope& scope,
                 std::span<bool> is_taken, std::vector<std::size_t>& group);
 
-/// Whether the error shows that the server keeps slots apart, although it has seemed to be one server.
-[[nodiscard]] bool is_slot_refusal(std::string_view error) noexcept;
 /// Whether some calls of a request that gets this error may fare better by themselves.
 [[nodiscard]] bool ends_sharing(std::string_view error) noexcept;
 /// Whether a request that gets this error fails if a later write for one of its keys has run. Calls that can be

@@ -42,20 +42,35 @@ std::optional<endpoint> usable(std::optional<endpoint> target) {
     return target;
 }
 
+// EXEC adds a prefix: nothing of the transaction has run, and the reason follows.
+std::string_view reason_in(std::string_view error) noexcept {
+    constexpr auto discarded = "EXECABORT Transaction discarded because of: "sv;
+    if (error.starts_with(discarded)) error.remove_prefix(discarded.size());
+    return error;
+}
+
+// Removes the code from the front of `reason`.
+rejection take_rejection(std::string_view& reason) noexcept {
+    const auto word = take_word(reason);
+    const auto found = std::find_if(rejections.begin(), rejections.end(), [&](auto& e) { return e.first == word; });
+    if (found == rejections.end()) return rejection::none;
+    // If another client has ended the wait (CLIENT UNBLOCK ... ERROR), the error is the result of the command.
+    // Otherwise the node has become a replica.
+    if (found->second == rejection::unblocked && reason.starts_with("client unblocked via")) return rejection::none;
+    return found->second;
+}
+
 }  // namespace
+
+rejection read_rejection(std::string_view error) noexcept {
+    error = reason_in(error);
+    return take_rejection(error);
+}
 
 redirect read_redirect(std::string_view error) {
     redirect r;
-    // EXEC adds this prefix: nothing of the transaction has run, and the reason follows.
-    constexpr auto discarded = "EXECABORT Transaction discarded because of: "sv;
-    if (error.starts_with(discarded)) error.remove_prefix(discarded.size());
-    const auto word = take_word(error);
-    const auto found = std::find_if(rejections.begin(), rejections.end(), [&](auto& e) { return e.first == word; });
-    if (found == rejections.end()) return r;
-    r.kind = found->second;
-    // If another client has ended the wait (CLIENT UNBLOCK ... ERROR), the error is the result of the command.
-    // Otherwise the node has become a replica.
-    if (r.kind == rejection::unblocked && error.starts_with("client unblocked via")) r.kind = rejection::none;
+    error = reason_in(error);
+    r.kind = take_rejection(error);
     if (r.kind == rejection::redirect) r.target = usable(parse_endpoint(take_word(error)));
     if (r.kind != rejection::moved && r.kind != rejection::ask) return r;
 
@@ -70,8 +85,7 @@ redirect read_redirect(std::string_view error) {
 }
 
 rejection read_condition(std::string_view error) noexcept {
-    constexpr auto discarded = "EXECABORT Transaction discarded because of: "sv;
-    if (error.starts_with(discarded)) error.remove_prefix(discarded.size());
+    error = reason_in(error);
     if (error.starts_with("BUSY ")) return rejection::busy;
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
@@ -129,7 +143,7 @@ bool is_waited_out(const error& why, retry_on retries) {
     const auto contain = [retries](retry_on needed) { return (retries & needed) == needed; };
     if (why == errc::connection_lost || why == errc::cannot_connect) return contain(retry_on::connection);
     if (why != errc::server_error) return false;
-    rejection kind = read_redirect(why.text()).kind;
+    rejection kind = read_rejection(why.text());
     if (kind == rejection::none) kind = read_condition(why.text());
     return kind != rejection::none && kind != rejection::no_script && contain(retry_needs(kind));
 }
@@ -141,7 +155,7 @@ bool passes_by_itself(const error& why) {
         case errc::cannot_connect:
             return true;
         case errc::server_error: {
-            const auto kind = read_redirect(why.text()).kind;
+            const auto kind = read_rejection(why.text());
             return kind != rejection::none && kind != rejection::no_script;
         }
         default:

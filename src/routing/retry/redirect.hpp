@@ -60,6 +60,8 @@ struct redirect {
 /// MOVED or ASK is invalid, the result has no target. Source: https://valkey.io/topics/cluster-spec (Redirection and
 /// resharding).
 redirect read_redirect(std::string_view error);
+/// Only its `kind`, which needs no memory.
+rejection read_rejection(std::string_view error) noexcept;
 
 /// Reads what concerns the server and not the command, and passes, too: `busy` or `no_resources`, else `none`. A
 /// command is only tried again after it if that is asked for (retry_on).
