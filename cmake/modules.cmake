@@ -40,6 +40,7 @@ endfunction()
 
 # The OBJECT library valkeyxx_part_NAME, of these modules. A unity build compiles it as one file: reading the headers
 # and instantiating their templates would take half of the time if each module did it again.
+# The global property VALKEYXX_PART_OF_<folder> has the NAME for each module.
 function(valkeyxx_part name)
   set(target valkeyxx_part_${name})
   add_library(${target} OBJECT)
@@ -47,6 +48,7 @@ function(valkeyxx_part name)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp)
     list(FILTER sources EXCLUDE REGEX "${VALKEYXX_UNUSED_SOURCES}")
     target_sources(${target} PRIVATE ${sources})
+    set_property(GLOBAL PROPERTY VALKEYXX_PART_OF_${folder} ${name})
     string(REPLACE / _ module ${folder})
     target_link_libraries(${target} PUBLIC valkeyxx_${module})
   endforeach()

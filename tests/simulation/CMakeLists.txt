@@ -16,12 +16,8 @@ target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::he
 # In the parts of the library. Together with the engine, the calls of client/api that are marked gnu::flatten would
 # inline all of it, and GCC 12 would crash.
 foreach(file IN LISTS client)
-  set(part engine)
-  if(file MATCHES "/src/client/(api|pubsub)/")
-    set(part api)
-  elseif(file MATCHES "/src/client/discovery/")
-    set(part discovery)
-  endif()
+  string(REGEX REPLACE ".*/src/(client/[^/]+)/.*" "\\1" folder ${file})
+  get_property(part GLOBAL PROPERTY VALKEYXX_PART_OF_${folder})
   set_source_files_properties(${file} PROPERTIES UNITY_GROUP ${part})
 endforeach()
 set_target_properties(valkeyxx_client_simulated PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
