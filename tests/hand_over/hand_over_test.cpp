@@ -231,13 +231,20 @@ TEST(a_thread_that_ends, wakes_all_whose_replies_it_has_read) {
         model::schedule all{2, 15};
         model::set_running(&all);
         while (all.next()) {
-            world w{2, 1};
-            w.its_engine.at(0).block(true);
+            world w{1, 1};
+            bool is_blocked = false;
             int left = 3;
             for (int i = left; i != 0; --i) {
                 all.add("caller " + std::to_string(i), [&, i] {
-                    if (i == 1) w.call(1);
-                    all.pause("an open list", [&] { return w.hands.takes_calls(); });
+                    if (i == 1) {
+                        w.call(0);
+                        all.pause("an open list", [&] { return w.hands.takes_calls(); });
+                        // The thread then watches the connection itself, and ends since most calls had no company.
+                        for (int n = 0; n < 30; ++n) w.call(0);
+                        w.its_engine.at(0).block(true);
+                        is_blocked = true;
+                    }
+                    all.pause("a server that waits", [&] { return is_blocked; });
                     w.call(0);
                     --left;
                 });

@@ -13,7 +13,8 @@ class thread {
   public:
     [[nodiscard]] bool joinable() const { return over_ != nullptr; }
     void join() {
-        model::running().pause("the end of a thread", [over = over_] { return *over; });
+        // The caller may have the engine's lock if the thread is over, and then no other thread must run.
+        if (!*over_) model::running().pause("the end of a thread", [over = over_] { return *over; });
         over_.reset();
     }
 
