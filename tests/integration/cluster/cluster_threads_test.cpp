@@ -12,6 +12,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/server_report.hpp"
 
 namespace valkeyxx::testing::cluster_threads_test {
 namespace {
@@ -139,26 +140,36 @@ TEST(cluster_threads, close_ends_each_call_once) {
 TEST(cluster_threads, close_wakes_those_who_wait_for_a_silent_node) {
     config settings = with_usual_timers(config_for(nodes()));
     settings.command_timeout = stretched(60s);
+    settings.client_name = "silent";
     cluster client{settings};
     const std::string stuck = key_served_by(nodes(), nodes().node(2), "silent:");
     client.execute(set(stuck, "v"));
-    const paused_node pause{nodes().node(2)};
+    const int gets_before = gets(nodes().node(2));
     std::atomic<int> closed{0};
-    std::vector<std::jthread> pool;
-    for (int i = 0; i < threads; ++i) {
-        pool.emplace_back([&, i] {
-            pipeline batch;
-            batch.add(get(stuck));
-            const auto r = i % 4 == 0 ? client.execute(batch).get<value>(0) : client.try_execute(raw("GET", stuck));
-            if (!r && r.error() == errc::client_closed && r.error().may_have_run()) ++closed;
-        });
+    std::atomic<int> may_have_run{0};
+    {
+        const paused_node pause{nodes().node(2)};
+        std::vector<std::jthread> pool;
+        for (int i = 0; i < threads; ++i) {
+            pool.emplace_back([&, i] {
+                pipeline batch;
+                batch.add(get(stuck));
+                const auto r = i % 4 == 0 ? client.execute(batch).get<value>(0) : client.try_execute(raw("GET", stuck));
+                if (!r && r.error() == errc::client_closed) ++closed;
+                if (!r && r.error().may_have_run()) ++may_have_run;
+            });
+        }
+        poll_until("all calls to be under way", [&] { return client.statistics().commands == threads + 1U; });
+        const stopwatch watch;
+        client.close();
+        for (auto& one : pool) one.join();
+        EXPECT_LT(watch.elapsed(), stretched(10s));
     }
-    poll_until("all calls to be under way", [&] { return client.statistics().commands == threads + 1U; });
-    const stopwatch watch;
-    client.close();
-    for (auto& one : pool) one.join();
     EXPECT_EQ(closed, threads);
-    EXPECT_LT(watch.elapsed(), stretched(10s));
+    // A call that waited for the write of another thread has not been sent. The node runs only the others.
+    EXPECT_GT(may_have_run, 0);
+    poll_until("the node to lose the client", [&] { return clients_with(nodes().node(2), " name=silent ").empty(); });
+    EXPECT_LE(gets(nodes().node(2)) - gets_before, may_have_run);
 }
 
 }  // namespace
