@@ -237,7 +237,7 @@ bool has_open_connection(const failed_call& f) {
 bool plain_fails_too(const failed_call& f, const plain_outcome& plain) {
     const bool is_single_read =
         f.call.reads() && f.call.how == way::alone && !f.run.is_cached_read_behind_write(f.call);
-    const conditions refusals = is_single_read ? conditions{refusing_reads} : refusing;
+    const conditions refusals = is_single_read ? refusing_reads : refusing;
     if ((plain.met & refusals) != 0 || plain.done > f.call.deadline) return true;
     // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
     if (f.call.blocks() && (plain.met & writes_paused) != 0 && f.call.failed_with(errc::timed_out)) return true;
