@@ -122,10 +122,12 @@ void node_identity::lose_a_node_to_another_cluster(bool reconnects) {
     arguments all_slots{"CLUSTER", "ADDSLOTS"};
     for (int slot = 0; slot < slot_count; ++slot) all_slots.push_back(std::to_string(slot));
     removed.insist(all_slots);
+    // An open connection is only checked if it has missed its PINGs.
+    const auto trusted_for = reconnects ? 0ms : settings.ping_interval + 3 * settings.suspect_after;
     const stopwatch idle;
-    poll_until("the new cluster, and the end of the clients' trust in IDs", [&] {
+    poll_until("the new cluster, and the end of the clients' trust in IDs and connections", [&] {
         return removed.admin()({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos &&
-               idle.elapsed() > topology::id_expiry::lifetime;
+               idle.elapsed() > topology::id_expiry::lifetime && idle.elapsed() > trusted_for;
     });
     if (reconnects) nodes.proxy_of(removed).reset_all();
 
