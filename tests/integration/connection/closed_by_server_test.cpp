@@ -12,11 +12,13 @@
 #include "testing/servers/server.hpp"
 
 #include <valkeyxx/commands.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::closed_by_server_test {
 namespace {
 
+using namespace std::chrono_literals;
 using namespace commands;
 
 constexpr std::size_t mebibyte = 1U << 20U;
@@ -80,19 +82,21 @@ TEST_F(closed_by_server, write_that_must_not_run_twice_is_not_repeated) {
 // The call is plain at first, and has to send its text only after NOSCRIPT.
 TEST_F(closed_by_server, script_beyond_its_limit_ends_and_says_why) {
     const script large{"--" + std::string(30 * mebibyte, '-') + "\nreturn 1"};
+    // With a sanitizer, one attempt to send it can take seconds.
+    client patient{config{.seeds = {{"127.0.0.1", server().port()}}, .command_timeout = stretched(20s)}};
     pipeline batch;
     batch.add(large.call({"k"}));
     server().admin()({"CONFIG", "SET", "client-query-buffer-limit", "100mb"});
-    EXPECT_TRUE(c.execute(batch).ok());
+    EXPECT_TRUE(patient.execute(batch).ok());
     server().admin()({"CONFIG", "SET", "client-query-buffer-limit", "1mb"});
     server().admin()({"SCRIPT", "FLUSH"});
     // While a busy machine loads the script, the client's check of the silent server can time out.
-    const auto before = c.statistics().disconnects;
+    const auto before = patient.statistics().disconnects;
 
-    const pipeline_result done = c.execute(batch);
+    const pipeline_result done = patient.execute(batch);
     EXPECT_EQ(done.failure(0).which(), errc::connection_lost);
     EXPECT_NE(done.failure(0).text().find("client-query-buffer-limit"), std::string::npos) << done.failure(0).text();
-    EXPECT_LE(c.statistics().disconnects - before, 3U);
+    EXPECT_LE(patient.statistics().disconnects - before, 3U);
 }
 
 TEST_F(closed_by_server, reply_beyond_its_limit_ends_and_says_why) {
