@@ -14,6 +14,7 @@
 
 #include "integration/fixtures/processes/cli_promise_program.hpp"
 #include "testing/servers/cluster.hpp"
+#include "testing/servers/cluster_followers.hpp"
 #include "testing/servers/sentinel_set.hpp"
 
 #include <valkeyxx/cancel.hpp>
@@ -157,8 +158,13 @@ TEST(cli_two_stores, survive_each_death_in_a_cluster) {
         expect_approval(kind, url);
         trial writes{kind, url + "&cluster=yes", {"b", "c", "a"}};
         for (int i = nodes.size() - 1; i >= 0; --i) {
-            writes.kill(
-                nodes.node(i), i % nodes.shards(), [&] { nodes.wait_ok(); }, [&] { nodes.heal(); });
+            const int shard = i % nodes.shards();
+            const auto replace = [&] {
+                nodes.wait_ok();
+                // In Valkey 8.0.1, a late message can turn the other replica back to the dead primary.
+                make_all_follow(nodes, shard);
+            };
+            writes.kill(nodes.node(i), shard, replace, [&] { nodes.heal(); });
         }
     });
 }
