@@ -39,14 +39,14 @@ struct load : ::testing::Test {
 };
 
 TEST_F(load, is_full_if_several_callers_sleep_at_a_high_rate) {
-    EXPECT_FALSE(starts(100, 2, 10us));
-    EXPECT_TRUE(starts(limits.samples, 3, 10us));
+    EXPECT_FALSE(starts(100, 1, 10us));
+    EXPECT_TRUE(starts(limits.samples, 2, 10us));
 }
 
 TEST_F(load, is_not_full_if_callers_are_spread_over_many_connections) {
     connections = 20;
-    for (const auto between_calls : {10us, 100us}) EXPECT_FALSE(starts(100, 40, between_calls));
-    EXPECT_TRUE(starts(limits.samples, 60, 10us));
+    for (const auto between_calls : {10us, 100us}) EXPECT_FALSE(starts(100, 20, between_calls));
+    EXPECT_TRUE(starts(limits.samples, 40, 10us));
 }
 
 TEST_F(load, on_a_slow_network_is_full_only_with_many_callers) {
