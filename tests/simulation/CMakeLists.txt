@@ -99,6 +99,9 @@ set_tests_properties(simulation.backlog PROPERTIES LABELS simulation TIMEOUT 600
 # A store gets TRYAGAIN for a thousand writes to two keys, for seconds. They must not all ask again and again.
 add_test(NAME simulation.backlog_in_migration COMMAND valkeyxx_simulation --backlog --seed 910104502)
 set_tests_properties(simulation.backlog_in_migration PROPERTIES LABELS simulation TIMEOUT 600)
+# The same for hundreds of scripts on separate keys, each of which has to ask. Their pause must grow with their number.
+add_test(NAME simulation.backlog_on_many_keys_in_migration COMMAND valkeyxx_simulation --backlog --seed 166885678)
+set_tests_properties(simulation.backlog_on_many_keys_in_migration PROPERTIES LABELS simulation TIMEOUT 600)
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
 set_tests_properties(simulation.backlog_of_early_reads PROPERTIES LABELS simulation TIMEOUT 600)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 
 #include "base/random.hpp"
@@ -32,6 +33,15 @@ Duration pause_after(int failures, Duration last, Duration first, Duration longe
     const Duration least = shape == retry_pauses::equal_jitter ? limit / 2 : Duration{1};
     return Duration{static_cast<typename Duration::rep>(
         dice.between(static_cast<std::uint64_t>(least.count()), static_cast<std::uint64_t>(limit.count())))};
+}
+
+/// The pause of calls that try again together. Each adds a millisecond, up to `longest`, so that a backlog makes as few
+/// attempts as the options allow.
+/// @param own  the pause that one of them would make alone; the result is never shorter
+template <class Duration>
+Duration shared_pause(Duration own, std::size_t calls, Duration longest) noexcept {
+    const std::chrono::milliseconds for_all{static_cast<std::chrono::milliseconds::rep>(calls)};
+    return std::max(own, std::min<Duration>(for_all, longest));
 }
 
 /// The delays between repeated attempts.

@@ -44,6 +44,16 @@ TEST(backoff, brings_those_who_failed_together_apart) {
     EXPECT_GT(different.size(), 95U);
 }
 
+TEST(shared_pause, grows_with_the_calls_up_to_the_limit) {
+    EXPECT_EQ(shared_pause<backoff::duration>(5ms, 40, 100ms), 40ms);
+    EXPECT_EQ(shared_pause<backoff::duration>(5ms, 10'000, 100ms), 100ms);
+}
+
+TEST(shared_pause, is_not_shorter_than_that_of_one_call) {
+    for (const std::size_t calls : {0U, 1U, 29U}) EXPECT_EQ(shared_pause<backoff::duration>(30ms, calls, 100ms), 30ms);
+    EXPECT_EQ(shared_pause<backoff::duration>(250ms, 10'000, 100ms), 250ms);
+}
+
 TEST(backoff, never_exceeds_a_limit_below_the_first_delay_times_three) {
     base::random dice{7};
     for (int i = 0; i < 100; ++i) EXPECT_LE((decorrelated<backoff::duration>(1s, 10ms, 12ms, dice)), 12ms);

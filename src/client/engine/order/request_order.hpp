@@ -140,6 +140,11 @@ class request_order {
   private:
     friend class order_entry;
 
+    struct shared_try {
+        io::time_point at;
+        std::size_t requests = 0;
+    };
+
     [[nodiscard]] bool passes(request& r, origin from, const routing::step& next);
     [[nodiscard]] bool keeps_order(request& r, origin from, const routing::step& next);
     [[nodiscard]] bool message_keeps_order(request& r, const routing::step& next);
@@ -153,6 +158,7 @@ class request_order {
     order_entry& enrol_sent(request& r);
     void note_trouble(order_entry& e) noexcept;
     void note_change() noexcept;
+    [[nodiscard]] io::time_point join_next_try(std::uint16_t slot, io::time_point own);
     void hold(order_entry& e, bool own_reason) noexcept;
     [[nodiscard]] bool survives_verdict(order_entry& e) noexcept;
     void go_on(order_entry& e);
@@ -172,11 +178,11 @@ class request_order {
     topology_queue topology_;
     retry_queue retries_;
     routing::call_order calls_;
-    std::vector<bool> watched_;                         // by node: all its requests are enrolled
-    routing::slot_set slots_;                           // of enrolled requests
-    bool has_messages_ = false;                         // among them
-    std::vector<routing::node_id> publishers_;          // by attempt::channel_group(): the node of its last message
-    std::map<std::uint16_t, io::time_point> next_try_;  // after TRYAGAIN, by slot
+    std::vector<bool> watched_;                     // by node: all its requests are enrolled
+    routing::slot_set slots_;                       // of enrolled requests
+    bool has_messages_ = false;                     // among them
+    std::vector<routing::node_id> publishers_;      // by attempt::channel_group(): the node of its last message
+    std::map<std::uint16_t, shared_try> next_try_;  // after TRYAGAIN, by slot
     std::vector<routing::claim> claims_;
 };
 
