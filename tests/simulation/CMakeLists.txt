@@ -102,6 +102,9 @@ set_tests_properties(simulation.backlog_in_migration PROPERTIES LABELS simulatio
 # The same for hundreds of scripts on separate keys, each of which has to ask. Their pause must grow with their number.
 add_test(NAME simulation.backlog_on_many_keys_in_migration COMMAND valkeyxx_simulation --backlog --seed 166885678)
 set_tests_properties(simulation.backlog_on_many_keys_in_migration PROPERTIES LABELS simulation TIMEOUT 600)
+# close() ends 256 connections whose writes have timed out. It must not search all fences for each of them.
+add_test(NAME simulation.backlog_of_fences_at_close COMMAND valkeyxx_simulation --backlog --seed 166886583)
+set_tests_properties(simulation.backlog_of_fences_at_close PROPERTIES LABELS simulation TIMEOUT 600)
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
 set_tests_properties(simulation.backlog_of_early_reads PROPERTIES LABELS simulation TIMEOUT 600)

@@ -140,8 +140,9 @@ void write_fences::on_due(io::time_point now) {
 // --- connections that end ---
 
 void write_fences::closing(connection& c, const connection_end& how) noexcept try {
+    if (engine_.closed()) return;  // No request follows, and each connection would search all fences.
     if (const auto known = find(c); known != all_.end() && (how.by_server || known->is_answered())) lift(known);
-    if (how.by_server || engine_.closed()) return;
+    if (how.by_server) return;
     c.for_each_in_flight([&](const request& r) {
         if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r)))
             fence_of(c).writes.add(routing::keys_reached_by(r.facts()), r.position);
