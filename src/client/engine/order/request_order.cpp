@@ -261,7 +261,7 @@ bool request_order::survives_verdict(order_entry& e) noexcept {
 void request_order::wait_until(request& r, io::time_point until, bool own_reason) {
     order_entry& e = entry_of(r);
     e.is_probe = r.route.attempt.was_split();
-    if (e.is_probe) until = join_next_try(r.route.attempt.slot(), until);
+    if (e.is_probe) until = join_next_try(r, until);
     retries_.add(e, primary_for(engine_, r));
     engine_.timers().add(e, until);
     hold(e, own_reason);
@@ -269,16 +269,16 @@ void request_order::wait_until(request& r, io::time_point until, bool own_reason
 }
 
 // Sent together, the requests share a write, a script's text and a WAIT. The first one that returns sets the time for
-// all. It expects as many as have shared the last try.
-io::time_point request_order::join_next_try(std::uint16_t slot, io::time_point own) {
-    shared_try& next = next_try_[slot];
+// all. It expects as many as have shared the last try. A request whose deadline comes first keeps its own time.
+io::time_point request_order::join_next_try(const request& r, io::time_point own) {
+    shared_try& next = next_try_[r.route.attempt.slot()];
     if (const auto now = io::clock::now(); next.at <= now) {
         const routing::retry_policy& policy = engine_.policy();
         const bool user_decides = policy.pause_before != nullptr;
         next = {.at = user_decides ? own : now + routing::shared_pause(own - now, next.requests, policy.max_delay)};
     }
     ++next.requests;
-    return next.at;
+    return next.at < r.deadline() ? next.at : own;
 }
 
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {

@@ -158,7 +158,7 @@ class request_order {
     order_entry& enrol_sent(request& r);
     void note_trouble(order_entry& e) noexcept;
     void note_change() noexcept;
-    [[nodiscard]] io::time_point join_next_try(std::uint16_t slot, io::time_point own);
+    [[nodiscard]] io::time_point join_next_try(const request& r, io::time_point own);
     void hold(order_entry& e, bool own_reason) noexcept;
     [[nodiscard]] bool survives_verdict(order_entry& e) noexcept;
     void go_on(order_entry& e);

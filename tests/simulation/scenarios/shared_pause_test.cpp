@@ -1,0 +1,63 @@
+// Calls that get TRYAGAIN for one slot share a pause, which grows with their number.
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::shared_pause_test {
+namespace {
+
+struct shared_pause {
+    using read = pending<result<std::vector<std::optional<std::string>>>>;
+    static constexpr int backlog = 1000;
+
+    /// One of the two keys is missing, so each read gets TRYAGAIN until end_migration().
+    void begin_migration(async_cluster& c) {
+        call(c, set("b", "here")).value();
+        servers.primary().node().migrating[chunk] = servers.primary(1).node().index();
+        for (int i = 0; i < backlog; ++i) reads.push_back(start(c, mget("b", "{b}missing")));
+    }
+    /// The slot stays where it is, so no new topology ends the pause.
+    void end_migration() { servers.primary().node().migrating.erase(chunk); }
+
+    [[nodiscard]] int failures() const {
+        int count = 0;
+        for (const read& each : reads) count += each.get() ? 0 : 1;
+        return count;
+    }
+
+    deployment servers{three_shards};
+    simulation::chunk_index chunk = servers.world().keys.chunk_of(key_slot("b"));
+    std::vector<read> reads;
+};
+
+SCENARIO(shared_pause, of_a_backlog_is_the_longest_that_the_options_allow) {
+    async_cluster c{servers.settings()};
+    begin_migration(c);
+    pass(1s);
+    // The first try, the one after the first pause, and one each 100 ms.
+    EXPECT_LE(servers.primary().count_of("MGET"), 12 * backlog);
+    EXPECT_GE(servers.primary().count_of("MGET"), 10 * backlog);
+    end_migration();
+    EXPECT_EQ(failures(), 0);
+}
+
+SCENARIO(shared_pause, does_not_use_up_the_timeout_of_its_calls) {
+    async_cluster c{servers.settings("max_retry_delay=2s&command_timeout=300ms")};
+    begin_migration(c);
+    pass(50ms);
+    end_migration();
+    EXPECT_EQ(failures(), 0);
+}
+
+SCENARIO(shared_pause, does_not_hold_a_later_call_with_a_short_deadline) {
+    async_cluster c{servers.settings("max_retry_delay=2s")};
+    begin_migration(c);
+    pass(50ms);
+    const auto hurried = start(c, mget("b", "{b}missing").within(200ms));
+    pass(10ms);
+    EXPECT_FALSE(hurried.has_ended());
+    end_migration();
+    EXPECT_EQ(ending_of(hurried.get()), "ok");
+    EXPECT_EQ(failures(), 0);
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::shared_pause_test
