@@ -63,9 +63,9 @@ TEST_F(load, is_not_full_because_of_short_stalls) {
 
 TEST_F(load, ends_although_callers_still_meet_and_has_to_last_again) {
     ASSERT_TRUE(starts(limits.samples, 20, 10us));
-    EXPECT_TRUE(stays(5, 10us));
-    EXPECT_FALSE(stays(5, 100us));
-    EXPECT_FALSE(stays(4, 10us));
+    EXPECT_TRUE(stays(3, 10us));
+    EXPECT_FALSE(stays(3, 100us));
+    EXPECT_FALSE(stays(2, 10us));
     EXPECT_FALSE(meter.still_needs_thread(now + 200ms)) << "without calls";
     EXPECT_FALSE(starts(limits.samples - 1, 20, 10us));
 }

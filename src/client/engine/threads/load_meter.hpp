@@ -17,8 +17,10 @@ struct load_limits {
     std::size_t sample = 1024;  ///< calls, while there is no thread
     /// In a row, to start it. Callers also gather for a moment whenever a server or this process waits for a processor.
     int samples = 4;
-    double to_start = 2;   ///< the average number of callers that a caller finds at its connection
-    double to_stay = 4.5;  ///< the average number of sleeping callers, at all connections
+    double to_start = 2;  ///< the average number of callers that a caller finds at its connection
+    /// The average number of sleeping callers, at all connections. A caller and the two that it finds are enough, or
+    /// the load that starts the thread would also end it.
+    double to_stay = 3;
     std::chrono::microseconds between_calls{40};  ///< at most, on average
     double at_any_rate = 12;                      ///< so many have to sleep if calls are less frequent
 };
