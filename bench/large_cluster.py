@@ -13,6 +13,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from costs import NO_REPEATED_MOVES
+
 Figures = dict[str, float]
 
 SLOW_LINK = 25  # Mbit/s
@@ -52,9 +54,10 @@ class LargeCluster:
         # A reply that is there before the client looks for it takes fewer instructions. So client and nodes share a
         # CPU, with a policy by which a thread that wakes up does not interrupt the running one.
         pinned = ["taskset", "--cpu-list", str(min(os.sched_getaffinity(0))), "chrt", "--batch", "0"]
+        environment = ["env", *(f"{name}={value}" for name, value in NO_REPEATED_MOVES.items())]
         with self._started(wrapper=pinned) as cluster, tempfile.TemporaryDirectory() as folder:
             figures = self._run(cluster, situation, [
-                *pinned, "valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
+                *environment, *pinned, "valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
                 "--zero-before=valkeyxx::bench::measurement::start()",
                 "--dump-before=valkeyxx::bench::measurement::stop()"])
             profile = Path(folder) / "out.1"
