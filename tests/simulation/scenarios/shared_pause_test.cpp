@@ -39,10 +39,11 @@ SCENARIO(shared_pause, of_a_backlog_is_the_longest_that_the_options_allow) {
     EXPECT_EQ(failures(), 0);
 }
 
-SCENARIO(shared_pause, does_not_use_up_the_timeout_of_its_calls) {
-    async_cluster c{servers.settings("max_retry_delay=2s&command_timeout=300ms")};
+SCENARIO_FOR(shared_pause, leaves_its_calls_time_for_a_reply, int timeout_ms, 200, 300, 330, 360) {
+    async_cluster c{servers.settings("max_retry_delay=250ms&command_timeout=" + std::to_string(timeout_ms) + "ms")};
+    servers.primary().set_round_trip(30ms);
     begin_migration(c);
-    pass(50ms);
+    pass(70ms);
     end_migration();
     EXPECT_EQ(failures(), 0);
 }
@@ -57,6 +58,20 @@ SCENARIO(shared_pause, does_not_hold_a_later_call_with_a_short_deadline) {
     end_migration();
     EXPECT_EQ(ending_of(hurried.get()), "ok");
     EXPECT_EQ(failures(), 0);
+}
+
+SCENARIO_FOR(shared_pause, keeps_the_order_of_a_store_if_the_later_write_has_a_short_deadline, int gap_ms, 0, 10) {
+    async_cluster c{servers.settings("repeat=exactly_once&confirmed_by=1&max_retry_delay=2s")};
+    begin_migration(c);
+    pass(50ms);
+    const auto first = start(c, raw("MSET", "b", "first", "{b}missing", "first"));
+    pass(gap_ms * 1ms);
+    const auto later = start(c, raw("MSET", "b", "later", "{b}missing", "later").within(1s));
+    pass(10ms);
+    end_migration();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("b"), "later");
 }
 
 }  // namespace

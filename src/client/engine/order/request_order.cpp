@@ -269,16 +269,19 @@ void request_order::wait_until(request& r, io::time_point until, bool own_reason
 }
 
 // Sent together, the requests share a write, a script's text and a WAIT. The first one that returns sets the time for
-// all. It expects as many as have shared the last try. A request whose deadline comes first keeps its own time.
+// all. It expects as many as have shared the last try. A request keeps its own time if the shared pause would take
+// more than half of its remaining time, since it needs time for the reply too.
 io::time_point request_order::join_next_try(const request& r, io::time_point own) {
     shared_try& next = next_try_[r.route.attempt.slot()];
-    if (const auto now = io::clock::now(); next.at <= now) {
+    const auto now = io::clock::now();
+    if (next.at <= now) {
         const routing::retry_policy& policy = engine_.policy();
         const bool user_decides = policy.pause_before != nullptr;
         next = {.at = user_decides ? own : now + routing::shared_pause(own - now, next.requests, policy.max_delay)};
     }
+    if (next.at + (next.at - now) > r.deadline()) return own;
     ++next.requests;
-    return next.at < r.deadline() ? next.at : own;
+    return next.at;
 }
 
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
