@@ -194,17 +194,21 @@ outcome run_beside(const outcome& small, const backlog_plan& p, std::size_t call
 }
 
 // Two sizes can meet the fault differently: the larger one may fill a socket's buffer, get TRYAGAIN, or draw a pause
-// that costs it another attempt. Such a step in the work comes once. Work that grows faster than the calls does so
-// again with four times as many.
+// that costs it another attempt. Such a step in the work ends, although it may spread over two sizes. Work that grows
+// faster than the calls does so at every size.
 outcome run_sizes(const backlog_plan& p, trace::mode m) {
     outcome small = run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
     if (small.violation) return small;
     outcome large = run_beside(small, p, p.calls, m);
-    if (!large.has_grown_too_much) return large;
-    outcome whole = run_size(p, p.calls, budget_for(p, p.calls), m);  // `large` may have been stopped early.
-    if (whole.violation) return whole;
-    outcome largest = run_beside(whole, p, p.calls * size_factor, m);
-    return largest.violation || largest.was_compared ? std::move(largest) : std::move(large);
+    for (const std::size_t calls : {p.calls, p.calls * size_factor}) {
+        if (!large.has_grown_too_much) break;
+        outcome whole = run_size(p, calls, budget_for(p, calls), m);  // `large` may have been stopped early.
+        if (whole.violation) return whole;
+        outcome larger = run_beside(whole, p, calls * size_factor, m);
+        if (!larger.violation && !larger.was_compared) break;
+        large = std::move(larger);
+    }
+    return large;
 }
 
 }  // namespace
