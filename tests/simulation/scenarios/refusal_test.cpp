@@ -7,6 +7,7 @@ namespace {
 // The first write finds out whether the node still refuses. The second one waits for its reply.
 struct an_old_refusal {
     an_old_refusal() {
+        call(c, raw("SIM.MOVABLE", "{b}other", "x")).value();  // Nothing is sent behind the first COMMAND INFO.
         refuse_writes(true);
         EXPECT_FALSE(call(c, set("b", "refused")).has_value());
         pass(2s);
@@ -27,6 +28,14 @@ SCENARIO(an_old_refusal, that_has_ended_lets_no_read_pass_a_write) {
     EXPECT_EQ(call(c, get("b")).value(), "paid");
     EXPECT_EQ(ending_of(first.get()), "ok");
     EXPECT_EQ(ending_of(second.get()), "ok");
+}
+
+SCENARIO_FOR(an_old_refusal, lets_no_read_pass_a_write_that_waits_for_a_look_up, int writes, 1, 3) {
+    refuse_writes(false);
+    std::vector<pending<result<value>>> all;
+    all.reserve(static_cast<std::size_t>(writes));
+    for (int i = 0; i < writes; ++i) all.push_back(start(c, raw("SIM.APPEND", "b", "x")));
+    EXPECT_EQ(call(c, get("b")).value(), std::string(static_cast<std::size_t>(writes), 'x'));
 }
 
 SCENARIO(an_old_refusal, that_lasts_delays_a_read_by_one_round_trip) {

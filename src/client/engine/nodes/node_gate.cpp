@@ -91,14 +91,20 @@ bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
     return true;
 }
 
+void node_gate::review_refusal(const request& r, routing::node_id node) noexcept {
+    if (node == no_node || engine_.has_waiters()) return;  // The calls of threads have no order.
+    routing::node_status& status = engine_.router().status(node);
+    if (!engine_.order().retries().holds_for(node) && !status.has_probe() && !r.route.attempt.was_refused())
+        status.doubt_refusal();
+}
+
 bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_point now) {
     node_timer& timer = timer_of(node);
     routing::node_status& status = engine_.router().status(node);
     const retry_queue& waiting = engine_.order().retries();
     const bool fails = fails_fast(status);
     const bool is_exhausted = r.route.attempt.is_exhausted(engine_.policy());
-    const bool is_first = !waiting.holds_for(node) && !status.has_probe() && !r.route.attempt.was_refused();
-    if (is_first && !engine_.has_waiters()) status.doubt_refusal();  // The calls of threads have no order.
+    review_refusal(r, node);
     const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
     if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
         if (!at_once) r.route.attempt.has_paused(status.last_pause());
