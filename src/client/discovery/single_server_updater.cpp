@@ -326,6 +326,7 @@ void single_server_updater::change_to(const question& successor, const search::o
     for_next_message_.reset();
     problem_.clear();
     engine_.preparer().review_reader();
+    engine_.fences().server_is_at(next, newest_run_id_);
     for (const auto& c : old_ones) {
         if (c->reading() || engine_.closed()) continue;
         if (c->ready() && protocol::are_different_servers(server_of(*c), newest_run_id_)) c->supersede();

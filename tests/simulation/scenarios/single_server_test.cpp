@@ -79,6 +79,57 @@ SCENARIO(single_server, gets_no_subscription_on_a_connection_that_is_about_to_be
     EXPECT_EQ(former.count_of("SUBSCRIBE"), 0);
 }
 
+// The network keeps a write on the connection to the address in the REDIRECT. The client then finds that the URL leads
+// to the same server, and uses that address. The write fails before the change of address, or after it.
+SCENARIO_FOR(single_server, that_gets_another_address_runs_no_failed_write_after_a_later_one, int within_ms, 100, 400,
+             1000, 3000) {
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    fail_over();
+    call(c, set("k", "redirected")).value();
+    lead_url_to(successor);
+    successor.connections.hold_packets();
+    const auto old = start(c, append("k", "old").within(within_ms * 1ms));
+    EXPECT_NE(ending_of(old.get()), "ok");
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    successor.connections.release_packets();
+    pass(1s);
+    EXPECT_EQ(successor.value_of("k"), "new");
+}
+
+// The connection with the WAIT is dead, and a new process answers at its address. That one is a replica by then.
+SCENARIO(single_server, that_has_lost_power_and_returns_as_a_replica_holds_no_confirmed_write) {
+    async_client c{settings("repeat=exactly_once&confirmed_by=1&command_timeout=60s")};
+    call(c, incr("n")).value();
+    successor.stall_replication();
+    const auto unconfirmed = start(c, incr("n"));
+    pass(500ms);
+    former.connections.drop_packets();
+    former.crash();
+    successor.take_over();
+    former.restart();
+    pass(500ms);
+    EXPECT_EQ(ending_of(call(c, incr("other"))), "ok");
+    EXPECT_EQ(unconfirmed.get().value(), 2);
+    EXPECT_LT(unconfirmed.took(), 10s);
+}
+
+SCENARIO_FOR(single_server, that_hangs_in_a_wait_is_left_by_its_confirmed_writes, bool with_traffic, false, true) {
+    async_client c{settings("repeat=exactly_once&confirmed_by=1&command_timeout=60s")};
+    call(c, incr("n")).value();
+    successor.stall_replication();
+    const auto unconfirmed = start(c, incr("n"));
+    pass(500ms);
+    former.stop();
+    successor.take_over();
+    lead_url_to(successor);
+    if (with_traffic) call(c, get("other")).value();
+    pass_until("the second attempt", [this] { return successor.value_of("n") == "2"; });
+    former.resume();
+    EXPECT_EQ(unconfirmed.get().value(), 2);
+    EXPECT_LT(unconfirmed.took(), 10s);
+}
+
 // The connection belongs to the former node, but has reached the successor.
 SCENARIO(single_server, confirms_a_write_on_a_connection_that_is_about_to_be_replaced) {
     async_client c{settings()};

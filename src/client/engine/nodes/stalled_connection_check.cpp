@@ -159,7 +159,7 @@ class stalled_connection_check::question final : private timed {
     }
 
     // The oldest command was sent before the question. It has reached the node by now, or never will.
-    [[nodiscard]] answer read(reply_view reply, const connection& c, subject& s) const {
+    [[nodiscard]] answer read(reply_view reply, connection& c, subject& s) const {
         const std::int64_t client = c.client_id();
         if (!asks_for_list_ || client == 0) return answer::does_not_tell;
         // A proxy has its own IDs, and may pass INFO on to any of its servers.
@@ -167,6 +167,9 @@ class stalled_connection_check::question final : private timed {
         if (!c.greeting().may_be_proxy() &&
             protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id())) {
             if (engine_.layout() != detail::layout::one_server || c.reading()) return answer::owes_nothing;
+            // Once the successor is known, only such writes keep the connection open. A WAIT does not.
+            if (!engine_.router().is_primary(c.node()) && !engine_.recovery().has_calls_to_drain(c))
+                return answer::owes_nothing;
             engine_.updater().primary_down(c.node(), io::clock::now());
             return answer::does_not_tell;
         }

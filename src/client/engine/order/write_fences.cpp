@@ -55,7 +55,34 @@ auto write_fences::fence_of(connection& on) -> fence& {
                     .client_id = on.client_id(),
                     .ready_at = on.ready_at(),
                     .run_id = on.greeting().run_id()});
+    follow_server(all_.back());
     return all_.back();
+}
+
+void write_fences::wait_for_replies(fence& f) noexcept {
+    const auto now = io::clock::now();
+    f.now = state::exclusive;
+    f.is_watched = true;
+    f.close_at = now + engine_.settings().connect_timeout;
+    if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
+    engine_.health().review(f.node);
+}
+
+void write_fences::server_is_at(routing::node_id node, std::string run_id) {
+    if (!run_id.empty()) nodes_.try_emplace(node);
+    moved_to_ = node;
+    moved_server_ = std::move(run_id);
+    for (fence& f : all_) follow_server(f);
+}
+
+void write_fences::follow_server(fence& f) noexcept {
+    if (moved_server_.empty() || f.run_id != moved_server_ || f.node == moved_to_) return;
+    const routing::node_id before = std::exchange(f.node, moved_to_);
+    if (f.now == state::asking) f.now = state::closed;
+    if (f.now == state::shared) wait_for_replies(f);
+    engine_.health().review(before);
+    engine_.health().review(f.node);
+    engine_.order().wake_line(retry_queue::fence);
 }
 
 // The requests are routed at the end of the turn, since a connection may be on the stack.
@@ -84,14 +111,10 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     fence& f = fence_of(on);
     f.writes.add(routing::keys_reached_by(r.facts()), r.position);
     if (!on.has_one_user() || !r.terms().like_shared) return false;  // a session's connection is closed next
-    const auto now = io::clock::now();
-    if (std::exchange(f.now, state::exclusive) != state::exclusive)
-        f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
-    f.holds_reads = f.is_watched = true;
-    f.close_at = now + engine_.settings().connect_timeout;
-    if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
-    engine_.health().review(on.node());
-    if (why == giving_up::expired) engine_.updater().want(now);  // a silent node may have been replaced
+    if (f.now != state::exclusive) f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
+    f.holds_reads = true;
+    wait_for_replies(f);
+    if (why == giving_up::expired) engine_.updater().want(io::clock::now());  // a silent node may have been replaced
     return true;
 } catch (const std::bad_alloc&) {
     has_gap_ = true;
@@ -154,8 +177,7 @@ void write_fences::closing(connection& c, const connection_end& how) noexcept tr
     f->close_at = io::clock::now();
     engine_.order().wake_line(retry_queue::fence);  // The first of them has the server asked.
     if (f->client_id != 0) return;                  // node_health reviews the node when the connection has ended.
-    cannot_close(c.node(),
-                 base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
+    cannot_close(f->node, base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
     lift(f);
 } catch (const std::bad_alloc&) {
     unclosed_anywhere_ = engine_.counters().commands;

@@ -44,6 +44,10 @@ class write_fences final : private timed {
     /// True: an earlier attempt of the request may still reach the node, so it has failed.
     [[nodiscard]] bool refuses_repeat(request& r, routing::node_id node) noexcept;
 
+    /// From now on, the server with this run ID is reached at the node. Its fences stand there, whatever address their
+    /// connections have. @param run_id  empty: unknown
+    void server_is_at(routing::node_id node, std::string run_id);
+
     // --- later requests ---
 
     /// Whether the requests for the node have to pass keeps(), and so cannot be plain.
@@ -60,7 +64,8 @@ class write_fences final : private timed {
   private:
     enum class state : std::uint8_t {
         shared,     // the connection is open, and later calls can follow the writes; those of sessions cannot
-        exclusive,  // it is open until its replies have arrived, or until `close_at`
+        exclusive,  // later calls take another connection; it is open until its replies have arrived, or until
+                    // `close_at`
         closed,     // by the client
         asking,     // the server is being asked to close it
     };
@@ -97,6 +102,8 @@ class write_fences final : private timed {
 
     [[nodiscard]] position find(const connection& on) noexcept;
     [[nodiscard]] fence& fence_of(connection& on);
+    void wait_for_replies(fence& f) noexcept;
+    void follow_server(fence& f) noexcept;
     [[nodiscard]] bool looks_at(request& r, routing::node_id node);
     [[nodiscard]] static bool holds(const fence& f, const request& r) noexcept;
     void ask_next(routing::node_id node);
@@ -113,6 +120,8 @@ class write_fences final : private timed {
     engine& engine_;
     std::list<fence> all_;
     std::unordered_map<routing::node_id, at_node> nodes_;
+    routing::node_id moved_to_ = routing::no_node;  // these two are from server_is_at()
+    std::string moved_server_;
     std::uint64_t unclosed_anywhere_ = 0;  // as at_node::unclosed, for lack of memory
     bool has_gap_ = false;  // there was no memory for a fence, so every command may follow a write that was given up
     bool has_warned_ = false;
