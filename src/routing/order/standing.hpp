@@ -21,9 +21,10 @@ enum class call_stage : std::uint8_t {
 
 /// How a call reaches its node. Calls that take the same way arrive in their order.
 enum class way_kind : std::uint8_t {
-    shared,  ///< the shared connection and the side channel; for a pipeline with apart(), its own connection
-    asked,   ///< the same, after ASK
-    alone,   ///< no call can follow it before its reply
+    shared,   ///< the shared connection and the side channel; for a pipeline with apart(), its own connection
+    asked,    ///< the same, after ASK
+    reading,  ///< the connection with READONLY to a single server that has become a replica
+    alone,    ///< no call can follow it before its reply
 };
 
 struct way_to_node {

@@ -255,6 +255,47 @@ SCENARIO_FOR(single_server, answers_reads_while_its_successor_cannot_be_reached,
     EXPECT_EQ(former.count_of("GET"), 0);
 }
 
+// Each read gets REDIRECT, and is then sent on the connection with READONLY.
+SCENARIO_FOR(single_server, answers_many_reads_of_a_key_while_its_successor_cannot_be_reached, int count, 2, 2000) {
+    hide_addresses();
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    std::vector<pending<result<std::optional<std::string>>>> reads;
+    reads.reserve(static_cast<std::size_t>(count));
+    for (int i = 0; i < count; ++i) reads.push_back(start(c, get("k")));
+    for (const auto& each : reads) ASSERT_EQ(each.get().value(), "1");
+    EXPECT_LE(former.count_of("GET"), 3 * count);
+}
+
+SCENARIO_FOR(single_server, answers_a_pipeline_of_reads_while_its_successor_cannot_be_reached, client_kind kind,
+             synchronous, asynchronous) {
+    constexpr int count = 200;
+    hide_addresses();
+    either_client c{kind, settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    pipeline reads;
+    for (int i = 0; i < count; ++i) reads.add(get("k"));
+    const auto results = call(c, reads);
+    for (std::size_t i = 0; i < count; ++i) ASSERT_FALSE(results.failed(i));
+    EXPECT_LE(former.count_of("GET"), 3 * count);
+}
+
+SCENARIO(single_server, lets_only_plain_reads_pass_a_write_that_waits_for_its_successor) {
+    hide_addresses();
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    const auto write = start(c, set("k", "2"));
+    EXPECT_EQ(call(c, get("k")).value(), "1");
+    const auto fresh = start(c, get("k").read(read_from::primary));
+    pass(100ms);
+    lead_url_to(successor);
+    EXPECT_EQ(ending_of(write.get()), "ok");
+    EXPECT_EQ(fresh.get().value(), "2");
+}
+
 SCENARIO_FOR(single_server, answers_no_read_that_must_be_fresh_after_its_demotion, const std::string& options,
              "read_own_writes=yes", "max_staleness=1s") {
     hide_addresses();

@@ -29,12 +29,14 @@ class order_entry final : public routing::call_order::call, public timed {
     request& who;
     /// The reply of a read that has run before an earlier command: valid only if that one never runs.
     std::unique_ptr<value> early_reply;
-    routing::node_id asked = routing::no_node;       ///< where ASK has sent it, if it has had to wait after that
+    /// The node of the step that it has had to put off: one after ASK, or one for the connection with READONLY.
+    routing::node_id sent_on_to = routing::no_node;
     routing::node_id split_at = routing::no_node;    ///< see request_order::may_be_split()
     routing::order_key enrolled = routing::no_slot;  ///< what its sequences were chosen for
     std::uint64_t calm_since = 0;                    ///< see request_order::changes_; 0: it has had trouble
     bool has_just_passed = false;                    ///< the gate after a wait, and is being routed
     bool is_probe = false;                           ///< it has had TRYAGAIN, and has waited for no other call since
+    bool is_reading = false;                         ///< see `sent_on_to`
     // Kept by the retry_queue.
     routing::node_id line = routing::no_node;
     boost::intrusive::set_member_hook<auto_unlink> in_line;

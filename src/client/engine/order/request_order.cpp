@@ -162,7 +162,7 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
         if (from == origin::routed && e->now().node == next.node && e->enrolled == order) return true;
     }
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
-    const routing::intent wish = intent_of(engine_, r, way_of(engine_, r, node, next.asking));
+    const routing::intent wish = intent_of(engine_, r, way_of(engine_, r, node, next));
     const bool is_usual = wish.way.kind == routing::way_kind::shared;
     const bool meets_records = may_meet_records(r, wish);
     if (r.order.entry == nullptr && is_usual && !meets_records && !is_watched(r, node)) return true;
@@ -182,7 +182,7 @@ bool request_order::message_keeps_order(request& r, const routing::step& next) {
     if (group >= publishers_.size()) publishers_.resize(group == 0 ? 1 : slot_count + 1, no_node);
     const routing::node_id before = publishers_[group];
     if (before != node) watch(before);
-    const routing::way_to_node way = way_of(engine_, r, node, false);
+    const routing::way_to_node way = way_of(engine_, r, node, {});
     const bool is_usual = way.kind == routing::way_kind::shared;
     if (!is_usual) watch(node);
     if (r.order.entry != nullptr || !is_usual || (troubled_ != 0 && has_messages_) || is_watched(r, node)) {
@@ -215,7 +215,8 @@ bool request_order::may_go(order_entry& e, const routing::intent& wish, const ro
     if (e.awaits_verdict() && !survives_verdict(e)) return false;
     if (!e.awaits_verdict() && calls_.may_send(e, wish)) return true;
     if (next != nullptr) r.route.attempt.not_sent();
-    e.asked = next != nullptr && next->asking ? wish.way.node : no_node;
+    e.sent_on_to = next != nullptr && (next->asking || next->reading) ? wish.way.node : no_node;
+    e.is_reading = next != nullptr && next->reading;
     e.is_probe = false;
     retries_.add(e, counts_for);
     note_trouble(e);
@@ -301,7 +302,7 @@ void request_order::wait_for_lookup(request& r, io::time_point until) {
 }
 
 void request_order::hold(order_entry& e, bool own_reason) noexcept {
-    e.asked = no_node;
+    e.sent_on_to = no_node;
     note_trouble(e);
     calls_.waits(e, own_reason);
 }
@@ -324,16 +325,21 @@ void request_order::resume() noexcept {
     is_resuming_ = false;
 }
 
+// A request that a redirect has sent another way goes on there. From the start, it would only get that redirect again,
+// together with the requests that it has waited for.
 void request_order::go_on(order_entry& e) {
     request& r = e.who;
     retries_.remove(r);
-    if (e.asked == no_node) {
+    if (e.sent_on_to == no_node || (e.is_reading && e.sent_on_to != primary_for(engine_, r))) {
         if (gate(r, origin::resumed)) engine_.dispatcher().route(r);
         return;
     }
-    r.route.attempt.was_sent_to(e.asked);
-    engine_.dispatcher().perform(
-        r, {.act = routing::action::send, .asking = true, .apart = r.route.attempt.is_suspect(), .node = e.asked});
+    r.route.attempt.was_sent_to(e.sent_on_to);
+    engine_.dispatcher().perform(r, {.act = routing::action::send,
+                                     .asking = !e.is_reading,
+                                     .reading = e.is_reading,
+                                     .apart = r.route.attempt.is_suspect(),
+                                     .node = e.sent_on_to});
 }
 
 void request_order::release(order_entry& e) noexcept {

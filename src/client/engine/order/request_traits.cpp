@@ -95,14 +95,16 @@ routing::node_id primary_for(const engine& e, const request& r) noexcept {
 
 // After TRYAGAIN, the node may refuse the command again, and run the next one of its caller. Of the calls with records
 // for a key, only the first one asks whether the slot has moved.
-routing::way_to_node way_of(const engine& e, const request& r, routing::node_id node, bool asking) noexcept {
+routing::way_to_node way_of(const engine& e, const request& r, routing::node_id node,
+                            const routing::step& next) noexcept {
     using enum routing::way_kind;
     const bool asks_first = r.has_caller() || (r.is_wrapped() && r.order.entry != nullptr && r.order.entry->is_probe);
     const routing::node_id split_at = r.order.entry != nullptr ? r.order.entry->split_at : routing::no_node;
-    const bool may_be_split =
-        split_at != routing::no_node && (asking || node == split_at || node == e.router().head_of_own_shard(split_at));
+    const bool may_be_split = split_at != routing::no_node &&
+                              (next.asking || node == split_at || node == e.router().head_of_own_shard(split_at));
     const bool is_alone = r.route.attempt.is_suspect() || may_be_split || (asks_first && r.route.attempt.was_split());
-    return {.node = node, .kind = is_alone ? alone : asking ? asked : shared};
+    if (is_alone) return {.node = node, .kind = alone};
+    return {.node = node, .kind = next.asking ? asked : next.reading ? reading : shared};
 }
 
 routing::intent intent_of(engine& e, const request& r, routing::way_to_node way) noexcept {

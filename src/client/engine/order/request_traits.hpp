@@ -22,9 +22,9 @@ namespace valkeyxx::clients {
 
 /// The primary of its slot; `no_node`: there is none.
 [[nodiscard]] routing::node_id primary_for(const engine& e, const request& r) noexcept;
-/// How it reaches the node.
+/// How it reaches the node with this step.
 [[nodiscard]] routing::way_to_node way_of(const engine& e, const request& r, routing::node_id node,
-                                          bool asking) noexcept;
+                                          const routing::step& next) noexcept;
 [[nodiscard]] routing::intent intent_of(engine& e, const request& r, routing::way_to_node way) noexcept;
 
 /// Whether a second run changes nothing, so that the request can be sent again if it has run too early.
