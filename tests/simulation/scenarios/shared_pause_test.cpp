@@ -60,6 +60,21 @@ SCENARIO(shared_pause, does_not_hold_a_later_call_with_a_short_deadline) {
     EXPECT_EQ(failures(), 0);
 }
 
+SCENARIO(shared_pause, is_not_exchanged_for_a_longer_one) {
+    config settings = servers.settings();
+    auto pause = std::make_shared<std::chrono::milliseconds>(200ms);
+    settings.pause_before = [pause](int) { return *pause; };
+    async_cluster c{settings};
+    begin_migration(c);
+    pass(50ms);
+    *pause = 1s;
+    const auto hurried = start(c, mget("b", "{b}missing").within(250ms));
+    pass(10ms);
+    end_migration();
+    EXPECT_EQ(ending_of(hurried.get()), "ok");
+    EXPECT_EQ(failures(), 0);
+}
+
 SCENARIO_FOR(shared_pause, keeps_the_order_of_a_store_if_the_later_write_has_a_short_deadline, int gap_ms, 0, 10) {
     async_cluster c{servers.settings("repeat=exactly_once&confirmed_by=1&max_retry_delay=2s")};
     begin_migration(c);

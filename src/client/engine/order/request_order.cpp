@@ -280,7 +280,7 @@ io::time_point request_order::join_next_try(const request& r, io::time_point own
         const bool user_decides = policy.pause_before != nullptr;
         next = {.at = user_decides ? own : now + routing::shared_pause(own - now, next.requests, policy.max_delay)};
     }
-    if (next.at + (next.at - now) > r.deadline()) return own;
+    if (next.at + (next.at - now) > r.deadline()) return std::min(own, next.at);
     ++next.requests;
     return next.at;
 }
