@@ -287,7 +287,8 @@ io::time_point request_order::join_next_try(const request& r, io::time_point own
 
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
     order_entry& e = entry_of(r);
-    if (line != node) engine_.gate().review_refusal(r, node);  // It waits before it has reached the gate of the node.
+    // It waits before it has reached the gate of the node. A line that it has to join again tells nothing new.
+    if (line != node && e.line != line) engine_.gate().review_refusal(r, node);
     retries_.add(e, node, line);
     hold(e, false);
     r.waited.reason = line == retry_queue::successor ? wait_reason::successor
