@@ -319,6 +319,7 @@ void single_server_updater::change_to(const question& successor, const search::o
 
     if (!reports_) reports_ = engine_.report().is_first(reporter::once::new_primary);
     if (engine_.report().active()) engine_.report().assume_topology(engine_.topology().current());
+    engine_.fences().server_is_at(next, newest_run_id_);
     router.replace_primary(next, found.cause == sign::redirect);
     is_changing_ = true;
     if (is_down && search_.is_learned(router.address_of(former))) router.forget_replica(former);
@@ -326,7 +327,6 @@ void single_server_updater::change_to(const question& successor, const search::o
     for_next_message_.reset();
     problem_.clear();
     engine_.preparer().review_reader();
-    engine_.fences().server_is_at(next, newest_run_id_);
     for (const auto& c : old_ones) {
         if (c->reading() || engine_.closed()) continue;
         if (c->ready() && protocol::are_different_servers(server_of(*c), newest_run_id_)) c->supersede();

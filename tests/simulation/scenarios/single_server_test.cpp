@@ -79,22 +79,48 @@ SCENARIO(single_server, gets_no_subscription_on_a_connection_that_is_about_to_be
     EXPECT_EQ(former.count_of("SUBSCRIBE"), 0);
 }
 
-// The network keeps a write on the connection to the address in the REDIRECT. The client then finds that the URL leads
-// to the same server, and uses that address. The write fails before the change of address, or after it.
-SCENARIO_FOR(single_server, that_gets_another_address_runs_no_failed_write_after_a_later_one, int within_ms, 100, 400,
-             1000, 3000) {
+// The network keeps a write on the connection to the address in the REDIRECT. When that connection has ended, the
+// client finds that the URL leads to the same server, and uses that address.
+struct another_address : single_server {
+    void follow_redirect(async_client& c) {
+        call(c, set("k", "start")).value();
+        fail_over();
+        call(c, set("k", "redirected")).value();
+        lead_url_to(successor);
+    }
+    static bool uses_url(async_client& c) { return c.topology()->shards().front().primary.address.host == "store.sim"; }
+    std::string value_after_arrival() {
+        successor.connections.release_packets();
+        pass(1s);
+        return successor.value_of("k");
+    }
+};
+
+SCENARIO_FOR(another_address, lets_no_failed_write_run_after_a_later_one, int within_ms, 100, 400, 1000, 3000) {
     async_client c{settings()};
-    call(c, set("k", "start")).value();
-    fail_over();
-    call(c, set("k", "redirected")).value();
-    lead_url_to(successor);
+    follow_redirect(c);
     successor.connections.hold_packets();
-    const auto old = start(c, append("k", "old").within(within_ms * 1ms));
-    EXPECT_NE(ending_of(old.get()), "ok");
+    EXPECT_NE(ending_of(call(c, append("k", "old").within(within_ms * 1ms))), "ok");
     EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
-    successor.connections.release_packets();
-    pass(1s);
-    EXPECT_EQ(successor.value_of("k"), "new");
+    EXPECT_TRUE(uses_url(c));
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
+// The session begins between the end of the dead connection and the change of address.
+SCENARIO(another_address, lets_no_failed_write_run_after_that_of_a_session_at_the_former_address) {
+    async_client c{settings()};
+    follow_redirect(c);
+    successor.connections.hold_packets();
+    EXPECT_NE(ending_of(call(c, append("k", "old").within(100ms))), "ok");
+    const auto behind = start(c, set("other", "1"));
+    const auto lost = c.statistics().retries;
+    pass_until("the end of the connection", [&] { return c.statistics().retries != lost; });
+    async_session own = c.new_session();
+    call(own, get("unrelated")).value();
+    pass_until("the change of address", [&c] { return uses_url(c); });
+    EXPECT_EQ(ending_of(call(own, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+    EXPECT_EQ(ending_of(behind.get()), "ok");
 }
 
 // The connection with the WAIT is dead, and a new process answers at its address. That one is a replica by then.

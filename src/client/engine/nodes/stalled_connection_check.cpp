@@ -167,7 +167,7 @@ class stalled_connection_check::question final : private timed {
         if (!c.greeting().may_be_proxy() &&
             protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id())) {
             if (engine_.layout() != detail::layout::one_server || c.reading()) return answer::owes_nothing;
-            // Once the successor is known, only such writes keep the connection open. A WAIT does not.
+            // Once the successor is known, only writes without a reply keep the connection open. A WAIT does not.
             if (!engine_.router().is_primary(c.node()) && !engine_.recovery().has_calls_to_drain(c))
                 return answer::owes_nothing;
             engine_.updater().primary_down(c.node(), io::clock::now());

@@ -54,7 +54,8 @@ auto write_fences::fence_of(connection& on) -> fence& {
                     .node = on.node(),
                     .client_id = on.client_id(),
                     .ready_at = on.ready_at(),
-                    .run_id = on.greeting().run_id()});
+                    .run_id = on.greeting().run_id(),
+                    .may_be_proxy = on.greeting().may_be_proxy()});
     follow_server(all_.back());
     return all_.back();
 }
@@ -69,6 +70,7 @@ void write_fences::wait_for_replies(fence& f) noexcept {
 }
 
 void write_fences::server_is_at(routing::node_id node, std::string run_id) {
+    lift_outdated();
     if (!run_id.empty()) nodes_.try_emplace(node);
     moved_to_ = node;
     moved_server_ = std::move(run_id);
@@ -76,7 +78,7 @@ void write_fences::server_is_at(routing::node_id node, std::string run_id) {
 }
 
 void write_fences::follow_server(fence& f) noexcept {
-    if (moved_server_.empty() || f.run_id != moved_server_ || f.node == moved_to_) return;
+    if (moved_server_.empty() || f.may_be_proxy || f.run_id != moved_server_ || f.node == moved_to_) return;
     const routing::node_id before = std::exchange(f.node, moved_to_);
     if (f.now == state::asking) f.now = state::closed;
     if (f.now == state::shared) wait_for_replies(f);
@@ -234,6 +236,8 @@ bool write_fences::holds(const fence& f, const request& r) noexcept {
 bool write_fences::looks_at(request& r, routing::node_id node) {
     if (!r.is_from_user()) return false;
     lift_outdated();
+    // A session keeps its connection to the former address.
+    if (r.session() != nullptr && moved_to_ != routing::no_node && holds(r, moved_to_)) node = moved_to_;
     if (holds(r, node)) {
         r.route.attempt.not_sent();
         engine_.order().wait_in(retry_queue::fence, r, node);

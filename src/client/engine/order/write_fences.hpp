@@ -3,7 +3,8 @@
 // If such a write was given up, or the client has closed its connection, the server may still run it. So its slots are
 // *fenced* at that node: they use no other connection until the write has its reply, or the server has closed the
 // connection. The client has the server do that with CLIENT KILL. If it cannot, the fence is lifted, and the writes
-// that were on the connection are not repeated at that node. Requires the engine's lock.
+// that were on the connection are not repeated at that node. The fences of a single server follow it to another
+// address. Requires the engine's lock.
 #pragma once
 
 #include <cstdint>
@@ -83,6 +84,7 @@ class write_fences final : private timed {
         std::int64_t client_id = 0;
         io::time_point ready_at{};
         std::string run_id{};
+        bool may_be_proxy = false;  // A proxy may show the run ID of any of its servers.
 
         // Requires that it is `shared` or `exclusive`. A connection that ends with such writes is `closed` first.
         [[nodiscard]] bool is_answered() const noexcept;
