@@ -230,6 +230,8 @@ void ledger::answered(const call& c, std::string_view reply) {
         s.by = &c.n;
         s.foreign = c.w.deployment != 0;
         s.as_primary = c.n.is_primary();
+        s.read_only = c.s.read_only;
+        s.has_data_of_other_shard = !s.as_primary && c.n.has_data_of_other_shard;
         s.in_service = !s.foreign && (r.is_keyless() ? c.w.nodes.primary_of_shard(static_cast<std::size_t>(c.n.shard))
                                                      : c.w.nodes.owner(c.w.keys.chunk_with(r.key))) == c.n.index();
         if (c.s.connection != nullptr) {

@@ -73,6 +73,8 @@ struct sighting {
     bool foreign = false;     ///< in another deployment
     bool as_primary = false;  ///< by its own belief
     bool in_service = false;  ///< it is the primary that the deployment has for the key, or for any key
+    bool read_only = false;   ///< the connection has had READONLY
+    bool has_data_of_other_shard = false;
     std::shared_ptr<link> on;
     std::size_t replied = 0;  ///< the bytes of the connection up to the end of the reply
     std::string refusal;

@@ -256,6 +256,18 @@ bool fails_fast(const failed_call& f, const plain_outcome& plain) {
             (f.run.plan.has_sentinels() && f.run.has_fault(fault::forget)));
 }
 
+// A pause has held it while its node was replaced, and until that node was the primary again. The client cannot know
+// of the second change when the reply comes.
+bool has_run_after_failback(const failed_call& f) {
+    const sighting* const run = f.call.last_run();
+    if (run == nullptr || !f.says("another primary had already replaced")) return false;
+    const auto is_failback = [&](const cluster::takeover& t) {
+        return t.by == run->by->index() && t.when > f.call.started && t.when <= run->when;
+    };
+    return std::ranges::any_of(f.run.servers.nodes.takeovers(), is_failback) &&
+           (f.run.history.during(set_of(run->by->index()), f.call.started, run->when) & writes_paused) != 0;
+}
+
 // A node has not run it, and a later write of its pipeline has run or may have. A retry would reverse them. A later
 // read that the server has answered with an error does not run again either.
 bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
@@ -264,8 +276,8 @@ bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
         if (!r->writes()) return r->failed_with(errc::access_denied);
         return r->succeeded() || r->failure->executed() != executed::no;
     };
-    const bool was_turned_away =
-        f.was_redirected() || (!f.failure.may_have_run() && (plain.met & (changing | down | broken)) != 0);
+    const bool was_turned_away = f.was_redirected() || has_run_after_failback(f) ||
+                                 (!f.failure.may_have_run() && (plain.met & (changing | down | broken)) != 0);
     return f.call.how == way::pipeline && f.failure != errc::timed_out && was_turned_away &&
            std::ranges::any_of(f.siblings, is_later_and_final);
 }

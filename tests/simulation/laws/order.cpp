@@ -57,13 +57,21 @@ bool has_passed_in_moving_slot(const stage& s, const call_record& write, const c
     return later.reads() && has_got(later, "ASK") && has_got(write, "ASK") && has_got(write, "NOSCRIPT");
 }
 
+// A single server has become a replica. It has redirected the write, and the read has used a connection with READONLY.
+bool has_passed_at_demoted_server(const stage& s, const call_record& write, const call_record& later) {
+    const sighting* const run = later.last_run();
+    if (!s.plan.is_single_server() || !later.reads() || run == nullptr || !run->read_only) return false;
+    return std::ranges::any_of(write.seen, [run](const sighting& at) { return at.redirects() && at.turn < run->turn; });
+}
+
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
     const sighting* const run = later.last_run();
     if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
     // The law "recovery" judges that one of them has run in another deployment.
     const auto is_foreign = [](const call_record& r) { return std::ranges::any_of(r.seen, &sighting::foreign); };
     if (!s.plan.is_cluster() && is_foreign(earlier) != is_foreign(later)) return s.found.except(excuse::no_node_ids);
-    if (has_passed_in_moving_slot(s, earlier, later)) return s.found.except(excuse::overtaken);
+    if (has_passed_in_moving_slot(s, earlier, later) || has_passed_at_demoted_server(s, earlier, later))
+        return s.found.except(excuse::overtaken);
     if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
     // A plain connection would not have run the write at all.
     if (later.reads() &&

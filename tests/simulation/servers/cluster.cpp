@@ -221,6 +221,7 @@ void cluster::follow(node& n, int primary) {
     }
     world_.log([&] { return n.name() + " becomes a replica of " + at(primary).name(); });
     n.primary = primary;
+    if (n.shard != at(primary).shard) n.has_data_of_other_shard = true;
     n.shard = at(primary).shard;
     n.migrating.clear();
     n.importing.clear();

@@ -157,7 +157,8 @@ class node final : public listener {
     std::uint32_t log_number = 0;  ///< of this log: a new one begins with a promotion
     int source = nobody;           ///< replica: whose data it holds
     std::uint32_t source_log = 0;
-    std::size_t position = 0;  ///< in its log
+    bool has_data_of_other_shard = false;  ///< it has joined a shard, and has not loaded its data yet
+    std::size_t position = 0;              ///< in its log
     duration lag{};
     bool linked = false;
     replication stream;
