@@ -195,7 +195,7 @@ outcome run_beside(const outcome& small, const backlog_plan& p, std::size_t call
 
 // Two sizes can meet the fault differently: the larger one may fill a socket's buffer, get TRYAGAIN, or draw a pause
 // that costs it another attempt. Such a step in the work ends, although it may spread over two sizes. Work that grows
-// faster than the calls does so at every size.
+// faster than the calls only up to some limit looks the same, and is not found.
 outcome run_sizes(const backlog_plan& p, trace::mode m) {
     outcome small = run_size(p, p.calls / size_factor, budget_for(p, p.calls / size_factor), m);
     if (small.violation) return small;
