@@ -261,14 +261,18 @@ bool fails_fast(const failed_call& f, const plain_outcome& plain) {
 bool has_run_after_failback(const failed_call& f) {
     const sighting* const run = f.call.last_run();
     if (run == nullptr || !f.says("another primary had already replaced")) return false;
-    const auto is_failback = [&](const cluster::takeover& t) {
-        return t.by == run->by->index() && t.when > f.call.started && t.when <= run->when;
-    };
-    return std::ranges::any_of(f.run.servers.nodes.takeovers(), is_failback) &&
-           (f.run.history.during(set_of(run->by->index()), f.call.started, run->when) & writes_paused) != 0;
+    const int node = run->by->index();
+    bool was_replaced = false;
+    for (const cluster::takeover& t : f.run.servers.nodes.takeovers()) {
+        const bool is_held = t.when > f.call.started && t.when <= run->when &&
+                             (f.run.history.during(set_of(node), t.when, t.when) & writes_paused) != 0;
+        if (is_held && was_replaced && t.by == node) return true;
+        was_replaced = is_held && t.by != node;
+    }
+    return false;
 }
 
-// A node has not run it, and a later write of its pipeline has run or may have. A retry would reverse them. A later
+// It has to be sent again, and a later write of its pipeline has run or may have. A retry would reverse them. A later
 // read that the server has answered with an error does not run again either.
 bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
     const auto is_later_and_final = [&f](const call_record* r) {

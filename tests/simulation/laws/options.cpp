@@ -311,7 +311,7 @@ class option_check {
             if (is_by_url() && r.last_run() != nullptr && !r.last_run()->as_primary && !stage_.replicas_may_answer(r)) {
                 return stage_.found.except(excuse::other_rule);
             }
-            if (r.last_run() != nullptr && r.last_run()->has_data_of_other_shard)
+            if (r.last_run() != nullptr && r.last_run()->has_data_of_other_shard && stage_.replicas_may_answer(r))
                 return stage_.found.except(excuse::other_rule);
             misses_lost_write = true;
             if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r) ||

@@ -57,10 +57,13 @@ bool has_passed_in_moving_slot(const stage& s, const call_record& write, const c
     return later.reads() && has_got(later, "ASK") && has_got(write, "ASK") && has_got(write, "NOSCRIPT");
 }
 
-// A single server has become a replica. It has redirected the write, and the read has used a connection with READONLY.
+// A single server has become a replica. It has redirected the write, and a read that need not be fresh has used a
+// connection with READONLY. Behind a load balancer, that connection may lead to any of the servers.
 bool has_passed_at_demoted_server(const stage& s, const call_record& write, const call_record& later) {
     const sighting* const run = later.last_run();
     if (!s.plan.is_single_server() || !later.reads() || run == nullptr || !run->read_only) return false;
+    const config& c = s.settings();
+    if (later.options.read || later.options.at_most_stale || c.read_own_writes || c.max_staleness != 0ms) return false;
     return std::ranges::any_of(write.seen, [run](const sighting& at) { return at.redirects() && at.turn < run->turn; });
 }
 

@@ -124,6 +124,7 @@ bool cluster::take_over(node& replica, bool with_all_data) {
     shards_[static_cast<std::size_t>(replica.shard)] = {.primary = replica.index(), .missed_since = {}, .patience = {}};
     takeovers_.push_back({.when = scheduler::now(), .by = replica.index()});
     replica.primary = nobody;
+    replica.has_data_of_other_shard = false;
     replica.linked = false;
     replica.epoch = ++last_epoch_;
     ++replica.version;
@@ -146,6 +147,7 @@ void cluster::begin_shard(node& replica) {
     replica.shard = static_cast<int>(shards_.size());
     shards_.push_back({.primary = replica.index(), .missed_since = {}, .patience = {}});
     replica.primary = nobody;
+    replica.has_data_of_other_shard = false;
     replica.linked = false;
     replica.data.assign(replica.data.size(), {});
     replica.take_over_stream();

@@ -108,6 +108,7 @@ bool node::join_history(const node& from) {
 
 void node::copy_from(const node& from, const std::vector<holding>& all, std::size_t place_in_log) {
     data = all;
+    has_data_of_other_shard = false;
     source = from.index();
     source_log = from.log_number;
     position = place_in_log;
@@ -121,7 +122,6 @@ void node::catch_up(const node& from, bool all) {
     if (source != from.index() || source_log != from.log_number || stream.now.id != from.stream.now.id) {
         world_.log([&] { return name() + " loads all data of " + from.name(); });
         copy_from(from, from.data, from.log.size());
-        has_data_of_other_shard = false;
         reached_[stream.now.id] = stream.now.offset;
         if (const stream_place kept = from.stream.restarted_at; kept.id != 0) reached_[kept.id] = kept.offset;
         listeners.all_changed();
