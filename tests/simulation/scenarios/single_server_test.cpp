@@ -308,6 +308,40 @@ SCENARIO_FOR(single_server, answers_a_pipeline_of_reads_while_its_successor_cann
     EXPECT_LE(former.count_of("GET"), 3 * count);
 }
 
+SCENARIO(single_server, answers_the_reads_of_a_pipeline_whose_write_has_found_no_successor) {
+    constexpr int count = 200;
+    hide_addresses();
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    pipeline all;
+    all.add(set("k", "2").within(2s));
+    for (int i = 0; i < count; ++i) all.add(get("k"));
+    const auto results = call(c, all);
+    EXPECT_TRUE(results.failed(0));
+    for (std::size_t i = 1; i <= count; ++i) ASSERT_FALSE(results.failed(i));
+    // They follow each attempt of the write.
+    EXPECT_LE(former.count_of("GET"), (former.count_of("SET") + 3) * count);
+}
+
+// The shared connection reaches the successor, while the one with READONLY is still at the former primary.
+SCENARIO(single_server, answers_no_read_of_a_pipeline_whose_write_has_reached_its_successor) {
+    hide_addresses();
+    async_client c{settings()};
+    call(c, set("k", "1")).value();
+    fail_over();
+    former.stall_replication();
+    call(c, get("k")).value();
+    pipeline all;
+    all.add(set("k", "2"));
+    const auto read = all.add(get("k"));
+    const auto results = start(c, all);
+    pass(20ms);
+    lead_url_to(successor);
+    former.connections.close_oldest();
+    EXPECT_EQ(results.get()[read].value(), "2");
+}
+
 SCENARIO(single_server, lets_only_plain_reads_pass_a_write_that_waits_for_its_successor) {
     hide_addresses();
     async_client c{settings()};

@@ -270,7 +270,7 @@ void request_order::wait_until(request& r, io::time_point until, bool own_reason
 }
 
 // Sent together, the requests share a write, a script's text and a WAIT. The first one that returns sets the time for
-// all. It expects as many as have shared the last try. A request keeps its own time if the shared pause would take
+// all. It expects as many as have shared the last try. A request takes the earlier time if the shared pause would take
 // more than half of its remaining time, since it needs time for the reply too.
 io::time_point request_order::join_next_try(const request& r, io::time_point own) {
     shared_try& next = next_try_[r.route.attempt.slot()];
@@ -288,7 +288,7 @@ io::time_point request_order::join_next_try(const request& r, io::time_point own
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
     order_entry& e = entry_of(r);
     // It waits before it has reached the gate of the node. A line that it has to join again tells nothing new.
-    if (line != node && e.line != line) engine_.gate().review_refusal(r, node);
+    if (line != node && (e.line != line || r.order.waits_for != node)) engine_.gate().review_refusal(r, node);
     retries_.add(e, node, line);
     hold(e, false);
     r.waited.reason = line == retry_queue::successor ? wait_reason::successor
@@ -327,11 +327,13 @@ void request_order::resume() noexcept {
 }
 
 // A request that a redirect has sent another way goes on there. From the start, it would only get that redirect again,
-// together with the requests that it has waited for.
+// together with the requests that it has waited for. A write that a read has waited for may have found the successor.
 void request_order::go_on(order_entry& e) {
     request& r = e.who;
     retries_.remove(r);
-    if (e.sent_on_to == no_node || (e.is_reading && e.sent_on_to != primary_for(engine_, r))) {
+    const bool may_have_successor =
+        e.is_reading && (e.sent_on_to != primary_for(engine_, r) || e.now().is(routing::call_trait::behind_write));
+    if (e.sent_on_to == no_node || may_have_successor) {
         if (gate(r, origin::resumed)) engine_.dispatcher().route(r);
         return;
     }

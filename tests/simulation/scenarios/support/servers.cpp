@@ -45,6 +45,13 @@ void connection_set::apply(const std::string& what, void (simulation::link::*fau
     note("these connections are " + what + ":" + numbers);
 }
 
+void connection_set::close_oldest() {
+    const auto oldest = std::ranges::find_if(all_, [](const auto& each) { return each->open_at_server(); });
+    ASSERT_TRUE(oldest != all_.end());
+    note("this connection is closed: " + std::to_string((*oldest)->number()));
+    (*oldest)->close_by_server();
+}
+
 void server::set_round_trip(virtual_time time) {
     note("a round trip to " + node_.name() + " takes " + std::to_string(time.count()) + " ms");
     node_.distance = std::chrono::round<simulation::duration>((time - round_trip) / 2);

@@ -28,6 +28,7 @@ class connection_set {
     [[nodiscard]] int blocked() const;
 
     void close() { apply("closed", &simulation::link::close_by_server); }
+    void close_oldest();
     /// The client is told nothing.
     void drop_packets() { apply("dead", &simulation::link::go_dead); }
     /// As by a load balancer that has dropped idle connections.
