@@ -17,6 +17,11 @@ bool is_key_of_script(const failed_call& f, std::size_t key) {
     });
 }
 
+// In a transaction, each of these calls also names the key "missing".
+bool deletes_common_key(const call_record& r) {
+    return r.what == verb::remove_nothing && r.how == way::transaction;
+}
+
 // The client cannot tell a read from a write if it was sent in an exactly-once script and has timed out.
 bool counts_as_write(const call_record& r) {
     return !r.reads() || r.how == way::transaction ||
@@ -32,7 +37,7 @@ bool was_overtaken_without_script(const failed_call& f) {
     const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
         const bool may_share_keys =
-            is_key_of_script(f, r.key) ||
+            is_key_of_script(f, r.key) || (deletes_common_key(r) && deletes_common_key(f.call)) ||
             (r.module_command != nullptr && (!f.run.plan.is_cluster() || f.run.share_a_slot(r, f.call)));
         return (r.batch != f.call.batch || r.number > f.call.number) && counts_as_write(r) && may_share_keys &&
                r.started <= f.ended && std::ranges::any_of(r.seen, follows);

@@ -87,14 +87,14 @@ bool has_writes_elsewhere(const failed_call& f) {
 }
 
 // Writes may be at a former primary, or at its former address. WAIT asks there, too, until it has failed once and
-// the client has written again.
+// the client has written again without confirmation.
 bool has_unreported_change(const failed_call& f) {
     time_point written = time_point::min();
     time_point reported = scheduler::start;
     for (call_number n = f.call.number - 1; n != 0 && reported == scheduler::start; --n) {
         const call_record& r = f.run.calls.of(n);
         if (r.by != f.call.by || !r.done || *r.done > f.call.started) continue;
-        if (r.writes() && r.succeeded()) written = std::max(written, r.started);
+        if (r.writes() && r.succeeded() && f.run.confirmations_for(r) == 0) written = std::max(written, r.started);
         if (r.what == verb::wait && r.failed_with(errc::partly_failed) && *r.done <= written) reported = r.started;
     }
     constexpr duration age_of_topology = 1s;
@@ -192,7 +192,9 @@ bool has_met_limit(const failed_call& f) {
     const bool is_late = f.call.failed_with(errc::timed_out);
     if (!is_late && !f.call.failed_with(errc::queue_full)) return false;
     // Each lane has its share of a limit, and a shard of a cluster has half of that.
-    const std::size_t room = c.max_in_flight / c.lanes / (f.run.plan.is_cluster() ? 2 : 1);
+    const std::size_t share = c.max_in_flight / c.lanes / (f.run.plan.is_cluster() ? 2 : 1);
+    // Writes that wait for an announced failover leave an eighth to the reads.
+    const std::size_t room = !f.call.reads() && held_until(f.run, f.call) ? share - share / 8 : share;
     const bool has_wait = f.call.what == verb::wait || is_behind_wait(f);  // it has a part for each connection
     const auto is_in_pipeline = [](const call_record& r) { return r.how == way::pipeline; };
     const bool waits_for_room = c.when_full == full_policy::wait || is_in_pipeline(f.call) ||
