@@ -15,8 +15,26 @@ standing in_client(standing s, call_stage stage) noexcept {
     return s;
 }
 
-bool is_to_be_sent_again(const standing& s) noexcept {
-    return s.stage >= call_stage::waiting && !is_overtaken(s);
+// It has a record and is still to run. So no later write of its caller has run, and none with a record for its keys.
+bool holds_back_writes(const standing& s) noexcept {
+    return s.is(call_trait::recorded) && s.is(call_trait::has_not_run) && s.stage >= call_stage::waiting &&
+           !is_overtaken(s);
+}
+
+// Whether earlier calls have held back the overtakers of an early read, as far as these write its keys.
+bool sees_no_later_write(const call_order::call& read) noexcept {
+    const standing own = read.now();
+    const bool is_strict = own.is(call_trait::strict);
+    if (is_strict && own.overtakers.has(overtaker::call)) return false;
+    // Only a strict read has a mark for the writes that share a key with it.
+    if (!is_strict || !own.overtakers.has(overtaker::call_with_record)) {
+        const auto suffices = [&](const standing& other, const sequence_name& in) {
+            return holds_back_writes(other) && (in.caller != nullptr || (is_strict && may_share_key(own, other, in)));
+        };
+        if (sequences::find(read, nearest::before, suffices) != nullptr) return true;
+        if (own.overtakers.has(overtaker::sibling)) return false;
+    }
+    return own.is(call_trait::names_keys) && sequences::each_key_has_earlier(read, holds_back_writes);
 }
 
 }  // namespace
@@ -188,14 +206,7 @@ auto call_order::judge(call& c) noexcept -> verdict {
 
 // A second run could see the later write. The first reply is right if the calls before the read never run.
 auto call_order::judge_overtaken_read(call& read) noexcept -> verdict {
-    const standing own = read.now();
-    const auto holds_back_records = [&](const standing& other, const sequence_name& in) {
-        return other.is(call_trait::recorded) && other.is(call_trait::has_not_run) && is_to_be_sent_again(other) &&
-               (in.caller != nullptr || may_share_key(own, other, in));
-    };
-    const bool is_by_record = !own.is(call_trait::strict) || !own.overtakers.has(overtaker::call);
-    if (is_by_record && sequences::find(read, nearest::before, holds_back_records) != nullptr)
-        return verdict::goes_on;  // The later write cannot have run.
+    if (sees_no_later_write(read)) return verdict::goes_on;
     overtakes(read, outcome::has_run);
     const auto may_still_run = [](const standing& other, const sequence_name& in) {
         const bool has_failed = is_overtaken(other) && other.is(call_trait::has_not_run);

@@ -3,10 +3,6 @@
 namespace valkeyxx::routing {
 namespace {
 
-bool is_of_key(const sequence_name& in) noexcept {
-    return in.of > every_slot;
-}
-
 bool obeys_waiting(const standing& call, const intent& next, const standing& earlier) noexcept {
     if (next.passes_writes && (!earlier.is(call_trait::reads) || earlier.is(call_trait::behind_write))) return false;
     if (earlier.stage != call_stage::aside || next.follows_write) return true;
@@ -22,8 +18,8 @@ bool awaits_record(const standing& call, const intent& next, const standing& ear
     if (in.caller != nullptr)
         return call.is(call_trait::spans_slots) ||
                (!call.is(call_trait::reads) && (earlier.is(call_trait::spans_slots) || !call.is(call_trait::recorded)));
-    return is_of_key(in) && (next.records == behind_records::awaits_all ||
-                             (next.records == behind_records::awaits_confirmed && earlier.is(call_trait::confirmed)));
+    return in.is_of_key() && (next.records == behind_records::awaits_all ||
+                              (next.records == behind_records::awaits_confirmed && earlier.is(call_trait::confirmed)));
 }
 
 bool obeys_sent(const standing& call, const intent& next, const standing& earlier, const sequence_name& in) noexcept {
@@ -38,8 +34,8 @@ bool obeys_sent(const standing& call, const intent& next, const standing& earlie
 bool obeys_confirming(const standing& call, const intent& next, const standing& earlier,
                       const sequence_name& in) noexcept {
     if (!earlier.is(call_trait::recorded)) return false;
-    if (call.is(call_trait::recorded)) return (in.caller != nullptr || is_of_key(in)) && earlier.node != next.way.node;
-    return is_of_key(in) && next.awaits_replicas;
+    if (call.is(call_trait::recorded)) return (in.caller != nullptr || in.is_of_key()) && earlier.node != next.way.node;
+    return in.is_of_key() && next.awaits_replicas;
 }
 
 }  // namespace
@@ -83,7 +79,7 @@ bool must_wait(const standing& call, const intent& next, const standing& earlier
 }
 
 bool may_share_key(const standing& a, const standing& b, const sequence_name& in) noexcept {
-    return in.caller == nullptr && (is_of_key(in) || !a.is(call_trait::names_keys) || !b.is(call_trait::names_keys));
+    return in.caller == nullptr && (in.is_of_key() || !a.is(call_trait::names_keys) || !b.is(call_trait::names_keys));
 }
 
 // A write with a record does not run before the earlier calls that have one. Other writes of a caller wait for these.

@@ -25,6 +25,7 @@ struct sequence_name {
     const void* caller = nullptr;  ///< nullptr: a sequence of the whole client
     key_id of = 0;                 ///< a key, or an order_key
     bool operator==(const sequence_name&) const = default;
+    [[nodiscard]] bool is_of_key() const noexcept { return of > every_slot; }
 };
 
 /// A call's claim to a place in a sequence.
@@ -110,6 +111,18 @@ class sequences {
             if (own.is_full) search(own.in->partial, own, which, in_line, use);
         }
         return best;
+    }
+
+    /// Whether each key of `m` has an earlier member for which `test(standing)` holds.
+    template <class Test>
+    [[nodiscard]] static bool each_key_has_earlier(const member& m, Test test) noexcept {
+        for (const link& own : m.links_) {
+            bool has_one = !own.in->name.is_of_key();
+            const auto use = [&has_one](const member& /*other*/) { has_one = true; };
+            if (!has_one) search(own.in->full, own, nearest::before, test, use);
+            if (!has_one) return false;
+        }
+        return true;
     }
 
   private:

@@ -91,5 +91,30 @@ SCENARIO_FOR(a_refused_script, of_the_user_keeps_the_order_of_its_calls, bool is
     }
 }
 
+struct a_lost_script {
+    a_lost_script() {
+        call(c, append("{k}a", "0")).value();
+        call(c, get("{k}a")).value();  // Now the question about the eviction policy has its reply.
+        only.node().scripts.clear();
+    }
+
+    const script appends{"return redis.call('APPEND', KEYS[1], ARGV[1])"};
+    deployment servers{one_server};
+    server& only = servers.primary();
+    async_client c{servers.settings("repeat=exactly_once")};
+};
+
+// The user's script is sent with its text, so it runs.
+SCENARIO(a_lost_script, does_not_let_a_read_of_two_keys_see_a_later_write) {
+    const auto refused = start(c, append("{k}a", "1"));
+    const auto read = start(c, mget("{k}a", "{k}b"));
+    const auto later = start(c, appends.call({"{k}b"}, {"later"}));
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    EXPECT_EQ(read.get().value().at(0), "0");
+    EXPECT_EQ(read.get().value().at(1), std::nullopt);
+    EXPECT_EQ(ending_of(refused.get()), "server_error, not run");
+    EXPECT_EQ(only.value_of("{k}a"), "0");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::once_order_test

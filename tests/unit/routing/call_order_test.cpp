@@ -193,5 +193,57 @@ TEST_F(an_early_read_between_records, fails_if_both_writes_may_have_run) {
     EXPECT_EQ(order.judge(first), verdict::goes_on);
 }
 
+// The writes of other calls have records, and have not run. The read of "a" and "b" has run before them.
+struct an_early_read_of_two_keys : ordered_calls {
+    call_order::call& refuse_write_for(std::string_view key, const void* caller = nullptr) {
+        auto& write = add_sent({.keys = {key}, .caller = caller, .traits = {record}});
+        order.returned(write, true, true);
+        return write;
+    }
+
+    verdict judge_before(const call_order_fixture::description& later, const void* caller = nullptr) {
+        auto& early = add_sent({.keys = {"a", "b"}, .caller = caller, .traits = {read}});
+        auto& write = add_sent(later);
+        EXPECT_TRUE(order.has_run_early(early));
+        order.overtakes(write, outcome::given_up);
+        order.leave(write);
+        return order.judge(early);
+    }
+};
+
+TEST_F(an_early_read_of_two_keys, keeps_its_reply_if_no_record_holds_back_the_writes_for_one_key) {
+    auto& refused = refuse_write_for("a");
+    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}), verdict::first_reply);
+    EXPECT_EQ(order.judge(refused), verdict::overtaken);
+}
+
+TEST_F(an_early_read_of_two_keys, keeps_its_reply_if_a_record_holds_back_only_its_own_pipeline) {
+    refuse_write_for("a", pipeline);
+    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}, pipeline), verdict::first_reply);
+}
+
+TEST_F(an_early_read_of_two_keys, runs_again_if_records_hold_back_the_writes_for_both_keys) {
+    refuse_write_for("a");
+    refuse_write_for("b");
+    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}), verdict::goes_on);
+}
+
+TEST_F(an_early_read_of_two_keys, runs_again_if_its_pipeline_has_written_another_key) {
+    refuse_write_for("a");
+    EXPECT_EQ(judge_before({.keys = {"c"}, .caller = pipeline, .traits = {record}}, pipeline), verdict::goes_on);
+}
+
+TEST_F(ordered_calls, know_that_the_record_of_another_caller_does_not_hold_back_a_plain_write) {
+    order.returned(add_sent({.traits = {record}}), false, true);
+    auto& refused = add_sent({.caller = pipeline});
+    auto& early = add_sent({.caller = pipeline, .traits = {read}});
+    auto& write = add_sent({.caller = pipeline});
+    order.returned(refused, false, false);
+    EXPECT_TRUE(order.has_run_early(early));
+    order.overtakes(write, outcome::has_run);
+    order.leave(write);
+    EXPECT_EQ(order.judge(early), verdict::first_reply);
+}
+
 }  // namespace
 }  // namespace valkeyxx::routing::call_order_test
