@@ -116,5 +116,23 @@ SCENARIO(a_lost_script, does_not_let_a_read_of_two_keys_see_a_later_write) {
     EXPECT_EQ(only.value_of("{k}a"), "0");
 }
 
+// The first transaction on a connection waits for the reply to its MULTI.
+SCENARIO_FOR(a_lost_script, fails_its_call_only_if_a_later_transaction_runs, bool is_refused, false, true) {
+    async_client plain{servers.settings()};
+    call(plain, appends.call({"{k}a"}, {"1"})).value();
+    only.node().scripts.clear();
+    transaction later;
+    later.add(set("{k}a", "later"));
+    const auto lost = start(plain, appends.call({"{k}a"}, {"2"}));
+    const auto committed = start(plain, later);
+    pass_until("MULTI is accepted", [this] { return only.count_of("MULTI") == 1; });
+    auto& lack_of_memory = only.node().trouble[static_cast<std::size_t>(simulation::fault::memory_full)];
+    lack_of_memory = is_refused ? 100 : 0;
+    EXPECT_EQ(committed.get().has_value(), !is_refused);
+    lack_of_memory = 0;
+    EXPECT_EQ(ending_of(lost.get()), is_refused ? "ok" : "server_error, not run");
+    EXPECT_EQ(only.value_of("{k}a"), is_refused ? "012" : "later");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::once_order_test

@@ -68,8 +68,6 @@ void transaction_writer::multi_reply(request* whose, reply_view reply) {
         end_first(state::untried);
         return;
     }
-    // Nothing can come before its EXEC any more.
-    if (r.order.entry != nullptr) context_.request_listener().has_overtaken(r, reply);
     const std::string_view rest = r.bytes().substr(multi_bytes.size());
     request::transaction_replies& parts = *r.wire.transaction;
     try {

@@ -468,7 +468,7 @@ void request_order::may_be_split(request& r) const noexcept {
 bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
     order_entry& e = *r.order.entry;
     if (!calls_.has_calls_without_verdict() || is_refusal(r, reply)) return false;
-    // The reply to a transaction may be that to its MULTI, and it may still need its confirmation.
+    // A transaction may still need its confirmation.
     if (reply.is_error() || !can_read_again(r) || r.facts().how == handling::transaction) {
         may_have_run(r);
         return false;
