@@ -121,7 +121,7 @@ void backlog_faults::migrate(node& from) const {
     const bool is_slow = plan_.fault == trouble::slow_migration;
     const chunk& moving = world_.keys.chunks()[busy_chunk];
     const auto steps = static_cast<std::int64_t>(moving.keys.size() + moving.records.size() + 1);
-    if (!world_.nodes.migrate(busy_chunk, to.index(), (is_slow ? duration{2s} : plan_.gap) / steps))
+    if (!world_.nodes.migrate(busy_chunk, to.index(), (is_slow ? length_of_slow_migration : plan_.gap) / steps))
         world_.judgement.fail("no migration begins (a fault of the simulator)");
     from.hand_over(world_.keys.find(spare_key_), to);
     if (!is_slow) pause(to);

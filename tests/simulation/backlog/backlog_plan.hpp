@@ -1,6 +1,7 @@
 // Everything about a run with a backlog that is decided before it begins.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -27,6 +28,8 @@ enum class trouble : std::uint8_t {
     migration,       ///< the slots move quickly, to a node that pauses writes
     slow_migration,  ///< they move for seconds, and no node pauses writes meanwhile
 };
+
+constexpr duration length_of_slow_migration = std::chrono::seconds{2};
 
 enum class ending : std::uint8_t {
     release,   ///< the server goes on

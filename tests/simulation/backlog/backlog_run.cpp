@@ -13,6 +13,7 @@
 #include "backlog/open_calls.hpp"
 #include "laws/tested_client.hpp"
 #include "machine/work.hpp"
+#include "routing/retry/attempt.hpp"
 #include "watcher.hpp"
 #include "world.hpp"
 
@@ -36,6 +37,7 @@ constexpr std::uint64_t unit = 20;
 constexpr std::uint64_t work_without_calls = 5'000'000 * unit;
 constexpr std::uint64_t work_of_rare_event = 1'000'000 * unit;  // that only the large size may meet
 constexpr std::uint64_t work_for_command_and_fault = 30'000 * unit;
+constexpr std::uint64_t work_for_retry = 2'500 * unit;  // with its ASK
 constexpr std::uint64_t work_to_close = 100'000 * unit;
 constexpr std::uint64_t work_to_close_command = 2'000 * unit;
 constexpr std::uint64_t work_to_drop_reply = 50 * unit;  // of a command that has timed out
@@ -148,8 +150,17 @@ class sized_run {
     wakeup has_other_reply_;
 };
 
+// While slots move, a write with a record gets TRYAGAIN. Each slot is then tried again after pauses that average two
+// fifths of the longest one, so that work grows with the length of the migration.
+std::uint64_t work_for_retries(const backlog_plan& p) {
+    if (p.fault != trouble::slow_migration || p.writes == writes_are::plain || p.hash_tags != 0) return 0;
+    const duration pause = routing::retry_policy{}.max_delay * 2 / 5;
+    return p.rounds * static_cast<std::uint64_t>(length_of_slow_migration / pause) * work_for_retry;
+}
+
 std::uint64_t budget_for(const backlog_plan& p, std::size_t calls) {
-    return work_without_calls + p.commands_in(calls) * (p.rounds + 1) * work_for_command_and_fault;
+    const std::uint64_t for_command = ((p.rounds + 1) * work_for_command_and_fault) + work_for_retries(p);
+    return work_without_calls + (p.commands_in(calls) * for_command);
 }
 
 // In a new thread: see work_meter::limit.
