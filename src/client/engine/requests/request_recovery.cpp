@@ -494,6 +494,7 @@ bool request_recovery::held_back(request& r) {
 }
 
 void request_recovery::no_memory(request& r, executed ran) noexcept {
+    if (ran != executed::no) engine_.order().may_have_run(r);
     engine_.no_memory(r, ran);
 }
 
