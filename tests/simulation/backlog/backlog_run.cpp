@@ -152,15 +152,17 @@ class sized_run {
 
 // While slots move, a write with a record gets TRYAGAIN. Each slot is then tried again after pauses that average two
 // fifths of the longest one, so that work grows with the length of the migration.
-std::uint64_t work_for_retries(const backlog_plan& p) {
-    if (p.fault != trouble::slow_migration || p.writes == writes_are::plain || p.hash_tags != 0) return 0;
+std::uint64_t work_for_retries(const backlog_plan& p, std::size_t commands) {
+    if (p.fault != trouble::slow_migration || p.writes == writes_are::plain) return 0;
+    const std::size_t slots = std::min(commands, p.hash_tags != 0 ? p.hash_tags : p.keys != 0 ? p.keys : commands);
     const duration pause = routing::retry_policy{}.max_delay * 2 / 5;
-    return p.rounds * static_cast<std::uint64_t>(length_of_slow_migration / pause) * work_for_retry;
+    return p.rounds * slots * static_cast<std::uint64_t>(length_of_slow_migration / pause) * work_for_retry;
 }
 
 std::uint64_t budget_for(const backlog_plan& p, std::size_t calls) {
-    const std::uint64_t for_command = ((p.rounds + 1) * work_for_command_and_fault) + work_for_retries(p);
-    return work_without_calls + (p.commands_in(calls) * for_command);
+    const std::size_t commands = p.commands_in(calls);
+    return work_without_calls + (commands * (p.rounds + 1) * work_for_command_and_fault) +
+           work_for_retries(p, commands);
 }
 
 // In a new thread: see work_meter::limit.
