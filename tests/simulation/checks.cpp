@@ -181,7 +181,7 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
             break;
         case errc::access_denied:
             // The reason of the last of many attempts; or its record is refused, and it is too late to go without one.
-            expected = rejected || w.settings.client.max_retries < 1000 || (r.pipeline != 0 && is_overtaken(why));
+            expected = rejected || w.settings.client.max_retries < 1000 || is_overtaken(why);
             break;
         case errc::authentication_failed:
             expected = rejected || is_planned(w, fault::locked_out) || w.settings.client.max_retries < 1000;
@@ -223,8 +223,8 @@ double most_waits(const plan& p, duration time) {
     return std::min(shortest, grown) + maps;
 }
 
-// Whether a write for a key of the call has started after it and before its end, and may have run first. With a record,
-// that takes an error that says so.
+// Whether a write for a key of the call has started after it and before its end, and may have run first. With a record
+// and a key in common, that takes an error that says so.
 bool has_later_write(const history& commands, command_number n) {
     const record& r = commands.of(n);
     const auto is_key_of_call = [&](std::size_t key) {
@@ -242,8 +242,10 @@ bool has_later_write(const history& commands, command_number n) {
     };
     return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
         const bool writes = changes_its_key(later.what) || later.transaction != 0;
+        const bool is_held_back =
+            later.recorded && (is_key_of_call(later.key) || std::ranges::any_of(later.more_keys, is_key_of_call));
         // The client takes an error that it does not retry for the result of a run.
-        const bool may_have_run = later.failure ? later.failure->executed() != executed::no : !later.recorded;
+        const bool may_have_run = later.failure ? later.failure->executed() != executed::no : !is_held_back;
         return writes && may_have_run && later.submitted <= r.done &&
                (is_tied_to_call(later.key) || std::ranges::any_of(later.more_keys, is_tied_to_call));
     });

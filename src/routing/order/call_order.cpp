@@ -15,18 +15,19 @@ standing in_client(standing s, call_stage stage) noexcept {
     return s;
 }
 
-// It has a record and is still to run. So no later write of its caller has run, and none with a record for its keys.
+// It has a record and is still to run. So its caller's later writes for its slot have not run. Nor have later writes
+// with a record for its keys.
 bool holds_back_writes(const standing& s) noexcept {
     return s.is(call_trait::recorded) && s.is(call_trait::has_not_run) && s.stage >= call_stage::waiting &&
            !is_overtaken(s);
 }
 
-// Whether earlier calls have held back the overtakers of an early read, as far as these write its keys.
+// Whether it is certain that no later write for the keys of an early read has run.
 bool sees_no_later_write(const call_order::call& read) noexcept {
     const standing own = read.now();
     const bool is_strict = own.is(call_trait::strict);
     if (is_strict && own.overtakers.has(overtaker::call)) return false;
-    // Only a strict read has a mark for the writes that share a key with it.
+    // A strict read has a mark if a write shares a key with it. That write may have any caller, and any of those keys.
     if (!is_strict || !own.overtakers.has(overtaker::call_with_record)) {
         const auto suffices = [&](const standing& other, const sequence_name& in) {
             return holds_back_writes(other) && (in.caller != nullptr || (is_strict && may_share_key(own, other, in)));
