@@ -4,6 +4,7 @@
 #include <memory>
 #include <new>
 #include <string>
+#include <unordered_map>
 #include <utility>
 
 #include "routing/own_machine.hpp"
@@ -14,6 +15,21 @@ namespace {
 // IDs are never reused. A cluster has about 1000 nodes at most, and restarts with new addresses add some over the
 // years.
 constexpr std::size_t most_nodes = 50'000;
+
+// A node continues one shard at most. Of the shards with the same successor, all but the largest have merged into it.
+// @param left_slots  by shard; 0 if its primary still has slots
+void merge_all_but_largest(const std::vector<node_id>& successors, const std::vector<std::size_t>& left_slots,
+                           std::vector<bool>& has_merged) {
+    std::unordered_map<node_id, std::size_t> largest;
+    for (std::size_t shard = 0; shard < successors.size(); ++shard) {
+        if (successors[shard] == no_node || left_slots[shard] == 0) continue;
+        const auto [found, is_first] = largest.try_emplace(successors[shard], shard);
+        if (is_first) continue;
+        std::size_t smaller = shard;
+        if (left_slots[shard] > left_slots[found->second]) std::swap(smaller, found->second);
+        has_merged[smaller] = true;
+    }
+}
 
 }  // namespace
 
@@ -176,6 +192,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     }
     std::vector<node_id> successors(before.size(), no_node);  // the replica or new node that has taken over its slots
     std::vector<bool> has_merged(before.size(), true);
+    std::vector<std::size_t> left_slots(before.size());
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
         const node_id head = primary(slot);
@@ -183,6 +200,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (head != no_node) begin_term(head);
         if (shard == no_shard) continue;
         note_departure(heads_before[shard]);
+        left_slots[shard] += is_primary(heads_before[shard]) ? 0 : 1;
         if (head < followed.size() && followed[head] == shard) successors[shard] = head;
         if (head < has_led.size() && has_led[head]) continue;
         has_merged[shard] = false;
@@ -190,6 +208,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         const bool was_unlisted = head != no_node && (head >= followed.size() || followed[head] == no_shard);
         if (was_unlisted && successors[shard] == no_node) successors[shard] = head;
     }
+    merge_all_but_largest(successors, left_slots, has_merged);
     for (std::size_t i = 0; i < before.size(); ++i) {
         note_successor(heads_before[i], before[i], successors[i]);
         nodes_[heads_before[i]].has_merged = has_merged[i] && !is_primary(heads_before[i]);

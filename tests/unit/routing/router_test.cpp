@@ -390,6 +390,29 @@ TEST_F(router_test, successor_of_a_primary_is_found_whichever_slots_have_gone_to
     EXPECT_EQ(r.at(r.head_of(r.intern(at(21)))), at(2));
 }
 
+// Otherwise a command for all shards would run twice at that node, and DBSIZE would count its keys twice.
+TEST_F(router_test, new_node_continues_only_the_largest_of_the_shards_whose_slots_it_has) {
+    moved(0, 3);
+    moved(199, 4);
+    r.adopt(shard_map{{{.primary = node(5), .replicas = {}, .slots = {{0, 99}}},
+                       {.primary = node(6), .replicas = {}, .slots = {{100, 199}}}}},
+            r.tick());
+    EXPECT_EQ(r.head_of_own_shard(r.intern(at(1))), r.intern(at(5)));
+    EXPECT_EQ(r.head_of_own_shard(r.intern(at(2))), r.intern(at(6)));
+    EXPECT_TRUE(r.has_merged(r.intern(at(3))));
+    EXPECT_TRUE(r.has_merged(r.intern(at(4))));
+}
+
+TEST_F(router_test, new_node_continues_a_shard_that_has_left_although_another_has_given_it_more_slots) {
+    moved(0, 3);
+    r.adopt(shard_map{{{.primary = node(5), .replicas = {}, .slots = {{0, 50}}},
+                       {.primary = node(1), .replicas = {}, .slots = {{51, 99}}},
+                       {.primary = node(2), .replicas = {}, .slots = {{100, 199}}}}},
+            r.tick());
+    EXPECT_EQ(r.head_of_own_shard(r.intern(at(3))), r.intern(at(5)));
+    EXPECT_FALSE(r.has_merged(r.intern(at(1))));
+}
+
 TEST_F(router_test, shard_of_a_node_is_the_primary_and_its_replicas) {
     const auto ports = [this](int port) {
         std::set<int> all;
