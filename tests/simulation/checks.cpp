@@ -225,18 +225,21 @@ double most_waits(const plan& p, duration time) {
 
 // Whether a write for a key of the call has started after it and before its end, and may have run first. With a record
 // and a key in common, that takes an error that says so.
-bool has_later_write(const history& commands, command_number n) {
+bool has_later_write(const world& w, command_number n) {
+    const history& commands = w.commands;
     const record& r = commands.of(n);
     const auto is_key_of_call = [&](std::size_t key) {
         if (r.transaction == 0) return r.has_key(key);
         return std::ranges::any_of(
             commands.all(), [&](const record& part) { return part.transaction == r.transaction && part.has_key(key); });
     };
-    // A later read of several keys cannot run again after a write for any of them.
+    // A later read of several keys cannot run again after a write for any of them. DBSIZE reads all keys.
     const auto is_tied_to_call = [&](std::size_t key) {
         return is_key_of_call(key) ||
                std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& read) {
-                   return read.what == operation::mget && read.submitted <= r.done && read.has_key(key) &&
+                   if (read.submitted > r.done) return false;
+                   if (read.what == operation::dbsize) return w.settings.single;
+                   return read.what == operation::mget && read.has_key(key) &&
                           (is_key_of_call(read.key) || std::ranges::any_of(read.more_keys, is_key_of_call));
                });
     };
@@ -269,7 +272,7 @@ void check_history(world& w, const stats& s) {
         const auto fail = [&](const std::string& what) { w.judgement.fail(what + ": " + w.commands.describe(n)); };
         if (r.completions != 1) fail("a command was not completed");
         const bool lacks_rights = r.failure && *r.failure == errc::access_denied && is_overtaken(*r.failure);
-        if ((is_overtaken_out_of_order(r) || lacks_rights) && !has_later_write(w.commands, n))
+        if ((is_overtaken_out_of_order(r) || lacks_rights) && !has_later_write(w, n))
             fail("no later write has overtaken it");
         // A command starts again after a broken connection, and when a new map drops the node whose connection it waits
         // for. The servers cannot see that.
