@@ -16,8 +16,8 @@ namespace {
 // years.
 constexpr std::size_t most_nodes = 50'000;
 
-// A node continues one shard at most. Of the shards with the same successor, all but the largest have merged into it.
-// @param left_slots  by shard; 0 if its primary still has slots
+// A node continues one shard at most: the one that has left it the most slots. The others have merged into it.
+// @param left_slots  by shard: the slots that its successor has got; 0 if its primary still has slots
 void merge_all_but_largest(const std::vector<node_id>& successors, const std::vector<std::size_t>& left_slots,
                            std::vector<bool>& has_merged) {
     std::unordered_map<node_id, std::size_t> largest;
@@ -200,13 +200,13 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (head != no_node) begin_term(head);
         if (shard == no_shard) continue;
         note_departure(heads_before[shard]);
-        left_slots[shard] += is_primary(heads_before[shard]) ? 0 : 1;
         if (head < followed.size() && followed[head] == shard) successors[shard] = head;
         if (head < has_led.size() && has_led[head]) continue;
         has_merged[shard] = false;
         // CLUSTER SLOTS omits a replica until it has an offset.
         const bool was_unlisted = head != no_node && (head >= followed.size() || followed[head] == no_shard);
         if (was_unlisted && successors[shard] == no_node) successors[shard] = head;
+        if (head == successors[shard] && !is_primary(heads_before[shard])) ++left_slots[shard];
     }
     merge_all_but_largest(successors, left_slots, has_merged);
     for (std::size_t i = 0; i < before.size(); ++i) {

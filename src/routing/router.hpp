@@ -143,7 +143,7 @@ class router {
     /// The primary of the node's shard, or of its former shard if another node has replaced it there; `no_node` if it
     /// has none.
     [[nodiscard]] node_id head_of(node_id node) const noexcept;
-    /// Whether the node was a primary, and all its slots have gone to shards that existed before.
+    /// Whether the node was a primary, and all its slots have gone to nodes that continue other shards.
     [[nodiscard]] bool has_merged(node_id node) const noexcept { return nodes_[node].has_merged; }
     /// As head_of(), but `no_node` if the node has merged: it may be a replica in another shard now.
     [[nodiscard]] node_id head_of_own_shard(node_id node) const noexcept {

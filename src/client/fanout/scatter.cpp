@@ -145,9 +145,12 @@ bool scatter::is_needless(const destination& to, const error& why) const noexcep
     if (to.is_new_replica) return why.server_code() == "LOADING" || why == errc::cannot_connect;
     if (!is_for_all_shards_ || each_ || wait_) return false;
     if (!to.follows_primary) return why.server_code() == "READONLY";
+    // The node that has its keys now needs a part in its own name: a former primary may have answered without them.
     const auto has_part = [&](routing::node_id primary) {
-        return std::ranges::any_of(
-            destinations_, [&](const destination& other) { return router.head_of_own_shard(other.node) == primary; });
+        const bool has_its_keys = router.head_of(to.node) == primary;
+        return std::ranges::any_of(destinations_, [&](const destination& other) {
+            return has_its_keys ? other.node == primary : router.head_of_own_shard(other.node) == primary;
+        });
     };
     return router.has_merged(to.node) && std::ranges::all_of(router.heads(), has_part);
 }

@@ -403,6 +403,16 @@ TEST_F(router_test, new_node_continues_only_the_largest_of_the_shards_whose_slot
     EXPECT_TRUE(r.has_merged(r.intern(at(4))));
 }
 
+TEST_F(router_test, new_node_continues_the_shard_that_has_left_it_the_most_slots) {
+    moved(100, 3);
+    moved(101, 3);
+    r.adopt(shard_map{{{.primary = node(5), .replicas = {}, .slots = {{0, 0}, {100, 101}}},
+                       {.primary = node(2), .replicas = {}, .slots = {{1, 99}, {102, 199}}}}},
+            r.tick());
+    EXPECT_EQ(r.head_of_own_shard(r.intern(at(3))), r.intern(at(5)));
+    EXPECT_TRUE(r.has_merged(r.intern(at(1))));
+}
+
 TEST_F(router_test, new_node_continues_a_shard_that_has_left_although_another_has_given_it_more_slots) {
     moved(0, 3);
     r.adopt(shard_map{{{.primary = node(5), .replicas = {}, .slots = {{0, 50}}},
