@@ -3,7 +3,7 @@ cmake_minimum_required(VERSION 3.25)
 project(visits LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 17)
 
-find_package(valkeyxx 0.6 REQUIRED)
+find_package(valkeyxx 0.7 REQUIRED)
 
 add_library(visit_counter STATIC visit_counter.cpp)
 target_link_libraries(visit_counter PRIVATE valkeyxx::valkeyxx)  # PRIVATE: only this target becomes C++20

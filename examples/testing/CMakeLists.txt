@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(wallets LANGUAGES CXX)
 
-find_package(valkeyxx 0.6 REQUIRED COMPONENTS testing)
+find_package(valkeyxx 0.7 REQUIRED COMPONENTS testing)
 find_package(GTest REQUIRED)
 add_executable(wallets_test wallets_test.cpp)
 target_link_libraries(wallets_test PRIVATE valkeyxx::testing GTest::gtest_main)

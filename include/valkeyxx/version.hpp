@@ -8,6 +8,6 @@
 namespace valkeyxx {
 
 /// Major.minor.patch, as in semantic versioning. Before 1.0, a release with another ABI has another minor version.
-inline constexpr std::string_view version = "0.6.0";
+inline constexpr std::string_view version = "0.7.0";
 
 }  // namespace valkeyxx

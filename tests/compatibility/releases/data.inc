@@ -4,3 +4,4 @@
 #include "compatibility/releases/0.3/data.inc"
 #include "compatibility/releases/0.4/data.inc"
 #include "compatibility/releases/0.5/data.inc"
+#include "compatibility/releases/0.6/data.inc"
