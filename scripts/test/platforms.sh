@@ -67,7 +67,7 @@ posix() {
 }
 
 posix_tsan() {
-    configure_posix tsan -DVALKEYXX_LONG_TESTS=
+    configure_posix tsan '-DVALKEYXX_TEST_SUITES=threads;library;testing'
     build build all
     VALKEYXX_TEST_TIME_FACTOR=3 tests "$name: tests" "${fixed_addresses[@]}" ctest --test-dir "$work" -j "$((3 * jobs))"
 }
