@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo quick test check format playground docs tidy install-deps clean soak simulate fuzz mutations long
+.PHONY: help demo test check format playground docs tidy install-deps clean soak simulate fuzz mutations long
 .PHONY: systems compilers platforms servers hosts opentelemetry bench release-check package
 include scripts/runs.mk
 
@@ -11,14 +11,14 @@ include scripts/runs.mk
 demo: ## Start a cluster, use it from C++, break it, and watch the client cope
 	@scripts/test/demo.sh
 
-quick: ## Build what you changed and run the tests that would notice, in about two minutes
-	@scripts/test/quick.sh
-
 test: ## Build with assertions; run the unit tests, the simulation and the main tests on real servers
 	@scripts/test/test.sh
 
-check: ## Everything CI runs: make test, all tests of the release build, linters, docs, packaging, costs, other servers, compatibility, sanitizers
+check: ## Everything CI runs: make test, more seeds, the main tests with ASan and UBSan, an optimized build, linters
 	@.ci/run
+
+long: ## What takes too long for CI; ONLY="release servers compatibility scripts portable asan tsan"
+	@scripts/test/long.sh $(ONLY)
 
 format: ## Rewrite the C++ sources with clang-format
 	@scripts/check/format.sh
@@ -32,8 +32,8 @@ docs: ## Build the manual as a site in build/site, and check its links
 	@python3 -B scripts/generate/gen_api.py --check
 	@scripts/setup/setup.sh docs && /usr/bin/python3 -B scripts/generate/site/build_site.py
 
-tidy: ## Run clang-tidy on what changed
-	@scripts/check/tidy.sh
+tidy: ## Run clang-tidy; ONLY="cli src/routing" checks the files whose paths begin so
+	@scripts/check/tidy.sh $(ONLY)
 
 install-deps: ## Install the Debian packages for the demo, the tests, the checks, the manual and the benchmarks
 	@scripts/setup/setup.sh demo test check docs bench
@@ -57,9 +57,6 @@ fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=,
 
 mutations: ## Make known errors in the code, one at a time, and check that a test notices each
 	@scripts/test/mutate.sh
-
-long: ## What is too long for CI: both sanitizers on all that they can tell something about, in both protocols
-	@scripts/test/long.sh
 
 bench: ## Run the main benchmark, or others: ONLY="figures compile footprint incidents isolation large patterns replicas ycsb"; ARGS=
 	@$(if $(ONLY),$(call run_each,$(benchmarks),bench-),scripts/bench/bench.sh $(ARGS))

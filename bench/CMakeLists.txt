@@ -155,7 +155,7 @@ foreach(program IN LISTS clients)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/incidents)
 endforeach()
 
-# No test runs these, so they are only built on request. `make check` builds them unoptimized.
+# No test runs these, so they are only built on request. `make long` builds them unoptimized.
 add_custom_target(valkeyxx_bench_others)
 foreach(program valkeyxx_bench_footprint valkeyxx_bench_incidents valkeyxx_bench_isolation valkeyxx_bench_patterns
     valkeyxx_bench_pubsub valkeyxx_bench_replicas)

@@ -33,9 +33,8 @@ set_up() {
     use_ccache
 }
 
-# A remark is a line that qualifies a success: "SKIPPED: WHAT (WHY)", or "REPEATED: TEST (WHY)". `make release-check`
-# looks for the first kind.
-remark_pattern='^(SKIPPED|REPEATED): '
+# A remark is a line that qualifies a success: "SKIPPED: WHAT (WHY)". `make release-check` looks for it.
+remark_pattern='^SKIPPED: '
 
 # Prints the remarks of stdin, and keeps them for the closing line.
 pass_on_remarks() { sed -En "/$remark_pattern/p" | tee -a "${times:-/dev/null}"; }

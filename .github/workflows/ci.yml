@@ -18,7 +18,7 @@ jobs:
   check:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
     container:
       image: debian:12
       # Tests make network namespaces, and sanitizers need `setarch -R`. --init reaps the servers that tests kill.
@@ -30,13 +30,9 @@ jobs:
           apt-get install -y --no-install-recommends ca-certificates git make zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0  # the check of compatibility reads the released commits
       - uses: actions/cache@v5
         with:
-          path: |
-            ~/.cache/ccache
-            ~/.cache/valkeyxx
+          path: ~/.cache/ccache
           key: check-${{ github.sha }}
           restore-keys: check-
       - run: .ci/run
@@ -87,7 +83,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0
+          fetch-depth: 0  # the check of compatibility reads the released commit
       - uses: actions/cache@v5
         with:
           path: |

@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on all C++ files that lint_exempt.txt does not list, except those that passed before as they are.
-
-    scripts/check/tidy.py BUILD...    folders that CMake has configured; nothing needs to be built
+"""Runs clang-tidy on all C++ files that lint_exempt.txt does not list.
 
 Much of clang-tidy's time goes into the headers that all files include. So it reads a batch of many files at once. A
-batch consists of units: what a build compiles as one. verdicts.py remembers which units were clean, by the contents of
-all that they include.
+batch consists of units: what a build compiles as one.
 """
 from __future__ import annotations
 
+import argparse
 import concurrent.futures
 import functools
 import json
@@ -22,8 +20,6 @@ import sys
 import tempfile
 from dataclasses import dataclass, field
 
-import verdicts
-
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOL = "clang-tidy-22"  # which takes half of the time of version 16, and does not look into system headers
 SCANNER = "clang-scan-deps-22"
@@ -34,8 +30,6 @@ LINES_AT_ONCE = 35000
 # A fifth of its time would go into page faults; with huge pages there are fewer.
 ENVIRONMENT = {**os.environ, "GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}
 EXEMPT = ROOT / "scripts/check/lint_exempt.txt"
-# A change to one of these may change the verdict on any unit.
-RULES = [ROOT / ".clang-tidy", EXEMPT, pathlib.Path(__file__)]
 
 # Units of one family share batches. They include the same headers, and seldom give one name to two things.
 FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "tests/programs/",
@@ -69,16 +63,10 @@ class Unit:
     files: list[str]  # below the root of the project
     options: list[str]  # those of the compiler that change the meaning of a file
     reads: set[str] = field(default_factory=set)  # the files, and all that they include
-    clean: bool = False
 
     @functools.cached_property
     def lines(self) -> int:
         return sum((ROOT / name).read_bytes().count(b"\n") for name in self.files)
-
-    @functools.cached_property
-    def verdict(self) -> str:
-        files = [*(ROOT / name for name in self.reads), self.rules, *RULES]
-        return verdicts.key(TOOL, [*self.options, *self.files], files)
 
     @property
     def rules(self) -> pathlib.Path:
@@ -153,6 +141,12 @@ def source_of(units: list[Unit], folder: str) -> str:
     return source.name
 
 
+def prerequisites(rules: str) -> list[list[str]]:
+    """The files of each rule that a compiler has written for make."""
+    return [[re.sub(r"\\(.)", r"\1", name) for name in re.findall(r"(?:\\.|\S)+", rule.partition(": ")[2])]
+            for rule in rules.replace("\\\n", " ").splitlines()]
+
+
 def scan(units: list[Unit], folder: str) -> None:
     """Finds out what the units read."""
     if not units:
@@ -166,7 +160,7 @@ def scan(units: list[Unit], folder: str) -> None:
                          capture_output=True, text=True)
     if run.returncode != 0:
         sys.exit(f"{run.stderr}{SCANNER} could not find out what the files include")
-    for source, *files in verdicts.prerequisites(run.stdout):
+    for source, *files in prerequisites(run.stdout):
         sources[source].reads = set(map(below_root, files))
 
 
@@ -249,17 +243,12 @@ def run_tool(batch: list[Unit], folder: str) -> list[Finding]:
 
 
 def check(batch: list[Unit], wanted: set[str], folder: str) -> list[Finding]:
-    """What is wrong in the wanted files, or what keeps the batch from compiling. Marks the units that are clean."""
+    """What is wrong in the wanted files, or what keeps the batch from compiling."""
     findings = run_tool(batch, folder)
     errors = [finding for finding in findings if finding.is_compile_error]
     if errors and batch[0].files[0] not in MUST_NOT_COMPILE:
         return check_in_parts(batch, errors, wanted, folder) if len(batch) > 1 else errors
-    findings = [finding for finding in findings if finding.file in wanted and not finding.is_compile_error]
-    for unit in batch:
-        unit.clean = not any(finding.file in unit.reads for finding in findings)
-        if unit.clean:
-            verdicts.keep(unit.verdict)
-    return findings
+    return [finding for finding in findings if finding.file in wanted and not finding.is_compile_error]
 
 
 def check_in_parts(batch: list[Unit], errors: list[Finding], wanted: set[str], folder: str) -> list[Finding]:
@@ -289,26 +278,29 @@ def name_the_rest(unseen: set[str]) -> bool:
     return not unseen
 
 
-def main(builds: list[pathlib.Path]) -> int:
+def main(builds: list[pathlib.Path], beginnings: tuple[str, ...]) -> int:
     wanted = files_to_check()
+    for beginning in beginnings:
+        if not any(name.startswith(beginning) for name in wanted):
+            sys.exit(f"no file to check has a path that begins with {beginning}; give one such as src/routing")
+    wanted = {name for name in wanted if name.startswith(beginnings or "")}
     # Only below the root do the rules for tests inherit the others.
     (ROOT / "build").mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="tidy-", dir=ROOT / "build") as folder:
         units = units_for(wanted, builds, folder)
-        for unit in units:
-            unit.clean = verdicts.is_clean(unit.verdict)
-        batches = batches_of([unit for unit in units if not unit.clean])
         with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:
-            results = list(pool.map(lambda batch: check(batch, wanted, folder), batches))
+            results = list(pool.map(lambda batch: check(batch, wanted, folder), batches_of(units)))
     # Several batches may find the same in a header.
-    print(*dict.fromkeys(finding.text for findings in results for finding in findings), sep="", end="")
+    texts = dict.fromkeys(finding.text for findings in results for finding in findings)
+    print(*texts, sep="", end="")
     seen = wanted & seen_by(units)
-    clean = sum(unit.clean for unit in units)
-    print(f"clang-tidy: {clean} of {len(units)} units are clean; the units cover {len(seen)} of {len(wanted)} files")
-    return 0 if name_the_rest(wanted - seen) and clean == len(units) and not any(results) else 1
+    print(f"clang-tidy: {len(texts)} findings in {len(seen)} of {len(wanted)} files")
+    return 0 if name_the_rest(wanted - seen) and not texts else 1
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit("usage: scripts/check/tidy.py BUILD...; scripts/check/tidy.sh configures the builds and runs this")
-    sys.exit(main([pathlib.Path(word).resolve() for word in sys.argv[1:]]))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("builds", nargs="+", type=pathlib.Path, help="folders that CMake has configured")
+    parser.add_argument("--only", nargs="*", default=[], metavar="PATH", help="the files whose paths begin so")
+    given = parser.parse_args()
+    sys.exit(main([build.resolve() for build in given.builds], tuple(given.only)))

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
-# Runs clang-tidy on what changed since it last passed. It needs no build, and configures folders of its own.
+# Runs clang-tidy. It needs no build, and configures folders of its own.
+#
+#   scripts/check/tidy.sh [PATH...]     only the files whose paths begin so
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -12,4 +14,4 @@ configure() {
 }
 configure linux -DVALKEYXX_BUILD_BENCH=ON
 configure posix -DVALKEYXX_SYSTEM=posix -DVALKEYXX_TLS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF
-exec python3 -B scripts/check/tidy.py build/tidy/linux build/tidy/posix
+exec python3 -B scripts/check/tidy.py build/tidy/linux build/tidy/posix --only "$@"

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Tests that tidy.py sees each kind of file, in a small project with the real rules and the real clang-tidy."""
 import json
-import os
 import pathlib
 import shutil
 import subprocess
@@ -22,7 +21,7 @@ class Tidy(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="with space ")
         self.addCleanup(folder.cleanup)
         self.root = pathlib.Path(folder.name).resolve()
-        for name in ".clang-tidy", "tests/.clang-tidy", "scripts/check/tidy.py", "scripts/check/verdicts.py":
+        for name in ".clang-tidy", "tests/.clang-tidy", "scripts/check/tidy.py":
             self.write(name, (tidy.ROOT / name).read_text())
         self.write(".gitignore", "build/\n")
         self.exempt()
@@ -42,11 +41,10 @@ class Tidy(unittest.TestCase):
         self.commands.append({"file": str(self.root / name),
                               "command": f'c++ -std=c++20 -I"{self.root}/build/modules" -c "{self.root / name}"'})
 
-    def expect(self, code, *texts):
+    def expect(self, code, *texts, only=()):
         self.write("build/compile_commands.json", json.dumps(self.commands))
-        run = subprocess.run([sys.executable, "-B", "scripts/check/tidy.py", "build"], cwd=self.root, text=True,
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                             env={**os.environ, "VALKEYXX_VERDICTS": str(self.root / "build/verdicts")})
+        run = subprocess.run([sys.executable, "-B", "scripts/check/tidy.py", "build", "--only", *only], cwd=self.root,
+                             text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(run.returncode, code, run.stdout)
         for text in texts:
             self.assertIn(text, run.stdout)
@@ -55,13 +53,19 @@ class Tidy(unittest.TestCase):
         self.source("tests/unit/new_test.cpp", FAULT)
         self.expect(1, f"tests/unit/new_test.cpp:1:11: {NAMING}")
 
-    def test_fault_in_a_header_of_tests_fails_although_the_test_passed_before(self):
+    def test_fault_in_a_header_of_tests_fails(self):
         self.source("tests/unit/new_test.cpp", '#include "new.hpp"\n')
         self.write("tests/unit/new.hpp", CLEAN)
         self.expect(0, "2 of 2 files")
         self.write("tests/unit/new.hpp", FAULT)
         self.expect(1, f"tests/unit/new.hpp:1:11: {NAMING}")
-        self.expect(1, NAMING)
+
+    def test_paths_choose_the_files(self):
+        self.source("src/one.cpp", CLEAN)
+        self.source("cli/two.cpp", FAULT)
+        self.expect(0, "1 of 1 files", only=["src"])
+        self.expect(1, NAMING, only=["src", "cli/two"])
+        self.expect(1, "begins with clj", only=["src", "clj"])
 
     def test_faults_in_exempt_files_pass(self):
         self.exempt("tests/old_test.cpp", "tests/old.hpp")

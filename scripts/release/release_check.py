@@ -77,11 +77,10 @@ def all_checks() -> Checks:
     checks |= {name: ["make", "soak", f"ONLY={name}"] for name in soaks}
     # `newest` fetches the other Boost that `hosts` uses.
     checks |= {f"system-{name}": [systems, name] for name in ("debian-12", "debian-13", "debian-testing", "newest")}
-    targets = ("package", "fuzz", "mutations", "compilers", "hosts", "opentelemetry")
+    targets = ("package", "fuzz", "mutations", "compilers", "hosts", "opentelemetry", "long")
     checks |= {name: ["make", name] for name in targets}
-    checks["unabridged"] = ["env", "VALKEYXX_VERDICTS=", "make", "check"]
-    checks |= {f"long-{name}": ["scripts/test/long.sh", name] for name in ("asan", "tsan")}
-    # CI has run the tests on the system's server.
+    checks |= {name: ["scripts/test/sanitize.sh", name] for name in ("asan", "tsan")}
+    # `make long` runs the tests on the system's server.
     checks |= {f"server-{name}": [servers, name] for name in output_of(servers, "--list").split()
                if name != "valkey-system"}
     return checks | {f"platform-{name}": [platforms, "--one", name] for name in output_of(platforms, "--list").split()}

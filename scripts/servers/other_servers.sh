@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests that Debian 12's Valkey skips, on servers that have what they need: newer commands, and modules.
-# `make check` calls it.
+# `make long` calls it.
 #
 #   scripts/servers/other_servers.sh [BUILD]     the tests are built already; by default in build/release
 #
@@ -11,7 +11,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../test/testing.sh"
 
 build=${1:-build/release}
-[[ -f $build/CTestTestfile.cmake ]] || { echo "other_servers: there are no tests in $build: run make check, or build the preset release" >&2 && exit 2; }
+[[ -f $build/CTestTestfile.cmake ]] || { echo "other_servers: there are no tests in $build: run make long, or build the preset release" >&2 && exit 2; }
 all_passed=true
 
 # fetch NAME WHAT COMMAND...: sets `fetched` to what the command prints, or says that WHAT is not tested, and why.

@@ -10,7 +10,7 @@ build_programs() {
 
     if [[ $OSTYPE == linux* && $(compiler_kind g++) == gcc ]] && command -v ld.lld >/dev/null; then
         # Tests and benchmarks need more packages than the demo. Where these are installed they stay configured, so that
-        # going back and forth between `make demo` and `make quick` rebuilds nothing.
+        # going back and forth between `make demo` and `make long` rebuilds nothing.
         local more=OFF
         ! scripts/setup/setup.sh --check test || more=ON
         folder=build/release

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and tests valkeyxx::opentelemetry. Not part of `make check`: the SDK's headers take long to compile.
+# Builds and tests valkeyxx::opentelemetry. Not part of `make long`: the SDK's headers take long to compile.
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"

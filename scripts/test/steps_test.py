@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a script skips or repeats shows in a line of its own, and in the closing line."""
+"""What a script skips shows in a line of its own, and in the closing line."""
 import os
 import pathlib
 import shutil
@@ -35,9 +35,9 @@ class Remarks(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout.splitlines()
 
-    def expect_remarks(self, steps, count, beginning="SKIPPED: "):
+    def expect_remarks(self, steps, count):
         lines = self.lines_of(steps)
-        remarks = [line for line in lines if line.startswith(beginning)]
+        remarks = [line for line in lines if line.startswith("SKIPPED: ")]
         self.assertEqual(len(remarks), count, lines)
         for remark in remarks:
             self.assertIn(remark.partition(" (")[0], lines[-1])
@@ -61,49 +61,14 @@ class Remarks(unittest.TestCase):
         self.write("build/release/bin/integration_cluster")
         self.expect_remarks("step scaling scripts/test/scaling.sh", 1)
 
-    def runs_of_subject(self, body="true"):
-        """How often a step about the folder `subject` has run, after one more attempt."""
-        self.said = self.lines_of(f"git init -q; try() {{ echo >>runs; {body}; }}; unless_unchanged it try subject")
-        return len((self.root / "runs").read_text())
+    def test_the_times_of_the_steps_are_added_up(self):
+        lines = self.lines_of("printf '  one 1.5 s\\n  two: build 20.2 s\\n' >>$times; use_newer_server")
+        self.assertEqual(lines[-3].split(), ["sum", "21.7", "s"])
 
-    def test_a_step_is_skipped_and_named_until_its_subject_changes(self):
-        self.write("subject/a")
-        self.assertEqual(self.runs_of_subject(), 1)
-        self.write("other/a")
-        self.assertEqual(self.runs_of_subject(), 1)
-        self.assertIn("SKIPPED: it, whose subject has not changed", self.said[-1])
-        self.write("subject/a", "changed")
-        self.assertEqual(self.runs_of_subject(), 2)
-        self.write("subject/new")
-        self.assertEqual(self.runs_of_subject(), 3)
-
-    def test_a_step_that_has_failed_or_left_out_a_part_runs_again(self):
-        self.write("subject/a")
-        for runs in (1, 2):
-            self.assertEqual(self.runs_of_subject("use_newer_server"), runs)
-        self.assertRaises(AssertionError, self.runs_of_subject, "step it test -e mended")
-        self.write("mended")
-        self.assertEqual(self.runs_of_subject("step it test -e mended"), 4)
-
-    def compatibility_step(self, git):
-        self.write("bin/git", git)
-        self.write("build/release/bin/valkeyxx")
-        self.write("tests/compatibility/releases/list.txt", "0.1 abc")
-        for name in ("program/interface.py", "api/check_api.py", "api/check_api_test.py"):
-            self.write(f"tests/compatibility/{name}")
-        return "step compatibility scripts/release/check_compatibility.sh"
-
-    def test_a_shallow_clone_is_named(self):
-        self.expect_remarks(self.compatibility_step('[ "$1" = rev-parse ] && echo true'), 1)
-
-    def test_a_released_test_that_passes_at_its_second_attempt_is_named(self):
-        self.write("build/compatibility/build/CTestTestfile.cmake", """
-            add_test(steady true)
-            add_test(fails sh -c "! mkdir failed")
-            add_test(crashes sh -c "! mkdir crashed || kill -ABRT $$")""")
-        step = self.compatibility_step('[ "$1" != archive ] || tar -c bin')
-        remarks = self.expect_remarks(step, 2, "REPEATED: ")
-        self.assertEqual(sorted(remark.split()[1] for remark in remarks), ["crashes", "fails"])
+    def test_make_long_refuses_an_unknown_part(self):
+        done = subprocess.run(["scripts/test/long.sh", "asan", "tsn"], cwd=self.root, text=True, capture_output=True)
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
+        self.assertIn("no part named tsn", done.stderr)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `make test`: a build with assertions, and in it the unit tests, the scenarios, some seeds of the simulation, and the main
-# tests on the installed server. `make check` adds the release build, and all other tests.
+# tests on the installed server. `make check` and `make long` have the other tests.
 set -euo pipefail
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"

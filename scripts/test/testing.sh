@@ -29,6 +29,12 @@ use_newer_server() {
     fi
 }
 
+# Tests with random input use a fixed seed, unless this has drawn another.
+use_new_input_seed() {
+    export VALKEYXX_INPUT_SEED=${VALKEYXX_INPUT_SEED-$RANDOM}
+    echo "VALKEYXX_INPUT_SEED=$VALKEYXX_INPUT_SEED"
+}
+
 # configure PRESET [OPTION...]
 configure() { step "$1: configure" cmake --preset "$1" -DVALKEYXX_BUILD_TESTS=ON "${@:2}"; }
 
@@ -55,26 +61,30 @@ ctest_on_server() {
         ctest "${@:3}" "${reporting[@]}" "$1.xml" >"$1.log" 2>&1 </dev/null || true
 }
 
-# unless_unchanged NAME FUNCTION PATH...: runs the function, unless it has passed completely with the same files in these
-# paths. Its verdict is kept like those of scripts/check/verdicts.py.
-unless_unchanged() {
-    local folder=${VALKEYXX_VERDICTS-${XDG_CACHE_HOME:-$HOME/.cache}/valkeyxx/verdicts} subject remarks
-    subject=$({ echo "$1" && declare -f "$2" && existing_files "${@:3}" | xargs -rd '\n' sha256sum; } | sha256sum)
-    local verdict=$folder/${subject%% *}
-    if [[ -n $folder && -e $verdict ]]; then
-        touch "$verdict"  # the oldest are deleted
-        echo "SKIPPED: $1, whose subject has not changed (since it passed; VALKEYXX_VERDICTS= runs it)" | pass_on_remarks
-        return
+# sanitized_tests PRESET: runs the tests of a build with a sanitizer. Most of them wait for servers.
+sanitized_tests() {
+    # Tests start hundreds of programs, each in two thirds of the time if a thread remembers fewer frames that have
+    # returned and an allocation fewer of its callers.
+    local asan=max_uar_stack_size_log=16:malloc_context_size=15 tsan='' symbolizer
+    # Clang's package has no program that finds the names and lines for a report; GCC's has one.
+    if symbolizer=$(command -v addr2line); then
+        asan+=:external_symbolizer_path=$symbolizer
+        tsan=external_symbolizer_path=$symbolizer
     fi
-    remarks=$(sed -n '/^SKIPPED: /p' "$times")
-    "$2"
-    [[ -z $folder || $(sed -n '/^SKIPPED: /p' "$times") != "$remarks" ]] || { mkdir -p "$folder" && touch "$verdict"; }
+    local sanitized=(env VALKEYXX_TEST_TIME_FACTOR=3 ASAN_OPTIONS="$asan" TSAN_OPTIONS="$tsan" "${fixed_addresses[@]}"
+        ctest --test-dir "build/$1")
+    # Unit tests compute, so fewer of them run at once. A build need not have any.
+    if [[ $(ctest --test-dir "build/$1" --show-only -L unit) != *"Total Tests: 0"* ]]; then
+        tests "$1: unit" "${sanitized[@]}" -L unit -j "$jobs"
+    fi
+    tests "$1: others" "${sanitized[@]}" -LE unit -j "$((3 * jobs))"
 }
 
-# passed WHAT: the last lines of a run. The closing line names what was skipped or repeated.
+# passed WHAT: the last lines of a run, with the time of each step. The closing line names what was skipped.
 passed() {
     local remarks
     remarks=$(sed -En "/$remark_pattern/{s/ \(.*//;s/^/; /;p;}" "$times" | tr -d '\n')
-    printf '\nwhere the time went (some steps ran side by side):\n%s\n\n' "$(sed -E "/$remark_pattern/d" "$times")"
+    printf '\nwhere the time went (the sum counts steps that ran side by side twice):\n'
+    sed -E "/$remark_pattern/d" "$times" | awk '{print; sum += $(NF - 1)} END {printf "  %-20s %8.1f s\n\n", "sum", sum}'
     printf '%s passed in %d min %d s%s\n' "$1" "$((SECONDS / 60))" "$((SECONDS % 60))" "$remarks"
 }

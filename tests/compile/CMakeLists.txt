@@ -2,9 +2,6 @@
 # compiles alone, and what users can build.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-# What only asks a compiler starts with this and the compilation: it need not run again if nothing changed.
-set(unless_passed ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/verdicts.py)
-
 function(valkeyxx_structure_test name)
   add_test(NAME structure.${name} COMMAND ${ARGN} COMMAND_EXPAND_LISTS)
   set_tests_properties(structure.${name} PROPERTIES LABELS structure TIMEOUT 300)
@@ -19,6 +16,8 @@ valkeyxx_structure_test(configuration ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_
 valkeyxx_structure_test(call_options ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_call_options.py --check)
 valkeyxx_structure_test(configuration_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_configuration_test.py)
 valkeyxx_structure_test(reference_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_reference_test.py)
+valkeyxx_structure_test(api_pages ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_api.py --check)
+valkeyxx_structure_test(api_pages_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_api_test.py)
 valkeyxx_structure_test(cli_pages_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_cli_pages_test.py)
 valkeyxx_structure_test(dashboard ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_dashboard.py
   ${PROJECT_SOURCE_DIR}/packaging/grafana/valkeyxx.json ${PROJECT_SOURCE_DIR}/docs/observing.md)
@@ -35,26 +34,22 @@ valkeyxx_structure_test(command_table ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_
 set_tests_properties(structure.command_table PROPERTIES SKIP_RETURN_CODE 77)
 valkeyxx_structure_test(commands_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_commands_test.py)
 
-valkeyxx_structure_test(verdicts_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/verdicts_test.py
-  ${CMAKE_CXX_COMPILER})
 valkeyxx_structure_test(steps_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/steps_test.py)
 valkeyxx_structure_test(release_check_works ${Python3_EXECUTABLE} -B
   ${PROJECT_SOURCE_DIR}/scripts/release/release_check_test.py)
 valkeyxx_structure_test(servers_summary_works ${Python3_EXECUTABLE} -B
   ${PROJECT_SOURCE_DIR}/scripts/servers/servers_summary_test.py)
-valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick_test.py)
-if(VALKEYXX_BUILD_BENCH AND VALKEYXX_BUILD_EXAMPLES AND TARGET valkeyxx_cli)  # its rules name the tests of these too
-  valkeyxx_structure_test(quick_selects ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick.py
-    --check ${PROJECT_BINARY_DIR})
-endif()
 valkeyxx_structure_test(setup_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/setup/setup_test.py)
 
+# CI runs these before it builds anything: they compare documents, lists and generated files with the code.
+foreach(name layers docs reference api_pages configuration call_options dashboard dashboard_is_generated mutations commands
+    command_table)
+  set_property(TEST structure.${name} APPEND PROPERTY LABELS documents)
+endforeach()
+
 # What the compiler says to guesses that cannot work.
-valkeyxx_structure_test(messages
-  ${unless_passed} ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR}/include
-    ${CMAKE_CURRENT_SOURCE_DIR}/wrong_guesses.cpp
-  -- ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check_messages.py
-    ${PROJECT_SOURCE_DIR}/include ${CMAKE_CURRENT_SOURCE_DIR}/wrong_guesses.cpp ${CMAKE_CXX_COMPILER})
+valkeyxx_structure_test(messages ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check_messages.py
+  ${PROJECT_SOURCE_DIR}/include ${CMAKE_CURRENT_SOURCE_DIR}/wrong_guesses.cpp ${CMAKE_CXX_COMPILER})
 
 add_test(NAME structure.view_of_reply
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -S -o /dev/null -I${PROJECT_SOURCE_DIR}/include
@@ -85,18 +80,13 @@ include(${PROJECT_SOURCE_DIR}/cmake/find_clang.cmake)
 if(VALKEYXX_CLANG)
   set(clang ${VALKEYXX_CLANG} -std=c++20 -fno-crash-diagnostics
     $<TARGET_PROPERTY:valkeyxx_coming_from,COMPILE_OPTIONS> -Wno-unknown-warning-option)
-  file(GLOB_RECURSE headers RELATIVE ${PROJECT_SOURCE_DIR}/include CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/include/*.hpp)
-  list(TRANSFORM headers REPLACE "(.+)" "#include <\\1>\n")
-  list(JOIN headers "" headers)
-  file(CONFIGURE OUTPUT all_headers.cpp CONTENT "${headers}")
   valkeyxx_structure_test(headers
-    ${unless_passed} ${clang} -I${PROJECT_SOURCE_DIR}/include ${CMAKE_CURRENT_BINARY_DIR}/all_headers.cpp
-    -- ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_alone.py ${PROJECT_SOURCE_DIR}/include ${clang})
+    ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_alone.py ${PROJECT_SOURCE_DIR}/include ${clang})
   set_tests_properties(structure.headers PROPERTIES TIMEOUT 600 COST 60)
   valkeyxx_structure_test(headers_check_works ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_alone_test.py
     ${clang})
   # What libc++ lacks or declares elsewhere. `make compilers` builds everything with it.
-  valkeyxx_structure_test(libcxx ${unless_passed} ${clang} -stdlib=libc++ -fsyntax-only -I${PROJECT_SOURCE_DIR}/include
+  valkeyxx_structure_test(libcxx ${clang} -stdlib=libc++ -fsyntax-only -I${PROJECT_SOURCE_DIR}/include
     -I${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/examples/03_coroutine.cpp ${PROJECT_SOURCE_DIR}/src/resp/number.cpp)
   set_tests_properties(structure.libcxx PROPERTIES TIMEOUT 300)  # 6 s, on a busy machine 50
 else()

@@ -94,8 +94,4 @@ if ((code != 134)) || [[ $said != *"a URL looks like valkey://host:port"* ]]; th
 fi
 
 echo "--- add_subdirectory"
-# The objects are those of $built, if this build would make the same ones: a minute less.
-inner=$work/add_subdirectory
-rm -rf "$inner"
-by_cmake add_subdirectory -DSOURCE="$project" -DCMAKE_BUILD_TYPE=Release \
-    -DCMAKE_CXX_COMPILER_LAUNCHER="$project/tests/compile/take_built.py;$built;$inner/valkeyxx${VALKEYXX_COMPILER_LAUNCHER:+;$VALKEYXX_COMPILER_LAUNCHER}"
+by_cmake add_subdirectory -DSOURCE="$project" -DCMAKE_BUILD_TYPE=Release

@@ -20,7 +20,7 @@ bool repeats_in_resp2(const ::testing::TestInfo& test) {
     return by_protocol && test.value_param() != nullptr && std::string_view{test.value_param()} == "2";
 }
 
-/// A sanitizer seldom finds more in RESP2. `make long` sets the variable.
+/// A sanitizer seldom finds more in RESP2. The release check sets the variable.
 bool leaves_out_resp2() {
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no test has started a thread yet
     return sanitized && std::getenv("VALKEYXX_TEST_BOTH_PROTOCOLS") == nullptr;
