@@ -2,7 +2,7 @@
 soaks := chaos failovers maintenance scaling networks patterns advice repeat
 simulations := engine laws store backlog fleet coverage
 benchmarks := figures compile footprint incidents isolation large patterns replicas ycsb
-.PHONY: $(soaks) $(simulations:%=simulation-%) $(benchmarks:%=bench-%) laws store backlog fleet boost
+.PHONY: $(soaks) $(simulations:%=simulation-%) $(benchmarks:%=bench-%)
 
 # run_each NAMES,PREFIX: makes those that ONLY names, or all. A run that has parts gets ARGS as its own ONLY.
 run_each = $(if $(filter-out $1,$(ONLY)),$(error make $@ has no run named $(filter-out $1,$(ONLY)); ONLY takes some of: $1)) \
@@ -44,8 +44,3 @@ bench-incidents:
 	@scripts/bench/incidents.sh $(ARGS)
 bench-isolation bench-large bench-patterns bench-replicas bench-ycsb:
 	@scripts/bench/bench.sh $(@:bench-%=%) $(ARGS)
-
-# Earlier names.
-laws store backlog fleet: %: simulation-%
-boost:
-	@$(if $(BOOST),scripts/test/boost.sh $(BOOST),scripts/test/systems.sh newest)
