@@ -45,7 +45,6 @@ check,fuzz,hosts         libclang-rt-16-dev     -                -             -
 fuzz                     llvm                   llvm             llvm          llvm          command  llvm-symbolizer
 check                    clang-format-16        -                -             -             command  clang-format-16
 check                    clang-tidy-22          -                -             -             command  clang-tidy-22
-check                    python3-clang-16       -                -             -             file     lib/python3/dist-packages/clang/cindex.py
 check                    shellcheck             ShellCheck       shellcheck    shellcheck    command  shellcheck
 check                    flake8                 python3-flake8   py3-flake8    flake8        command  flake8
 check                    mypy                   python3-mypy     py3-mypy      mypy          command  mypy

@@ -28,6 +28,8 @@ set_tests_properties(structure.package_recipes PROPERTIES TIMEOUT 300)  # it con
 valkeyxx_structure_test(mutations ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/mutate.py --check)
 valkeyxx_structure_test(compatibility_check_works
   ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/compatibility/program/interface_test.py)
+valkeyxx_structure_test(deliberate_breaks
+  ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/compatibility/program/deliberate_breaks_test.py)
 valkeyxx_structure_test(commands ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_commands.py
   ${PROJECT_SOURCE_DIR})
 valkeyxx_structure_test(command_table ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_commands.py --check)
@@ -43,7 +45,7 @@ valkeyxx_structure_test(setup_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DI
 
 # CI runs these before it builds anything: they compare documents, lists and generated files with the code.
 foreach(name layers docs reference api_pages configuration call_options dashboard dashboard_is_generated mutations commands
-    command_table)
+    command_table deliberate_breaks)
   set_property(TEST structure.${name} APPEND PROPERTY LABELS documents)
 endforeach()
 

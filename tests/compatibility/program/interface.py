@@ -1,15 +1,12 @@
 #!/usr/bin/env python3
 """What programs rely on besides the C++ interface: options, exit codes, JSON fields, metrics, defaults.
 
-    interface.py record PROGRAM PAGE             prints as JSON the facts of a `valkeyxx` and its page of options
-    interface.py check PROGRAM PAGE RELEASED...  compares them with those of releases; what is new is no complaint
+    interface.py PROGRAM PAGE     prints as JSON the facts of a `valkeyxx` and its page of options
 
-scripts/release/record_release.sh has recorded each RELEASED from the released version itself. Both start a cluster of
-their own.
+That starts a cluster. released.json has the facts of the last release, and check.py compares today's with them.
 """
 from __future__ import annotations
 
-import argparse
 import contextlib
 import json
 import os
@@ -214,19 +211,10 @@ def cluster(program: Path, words: list[str]) -> Iterator[str]:
 
 
 def record(program: Path, page: Path) -> Facts:
-    """Leaves out the subcommands that the program lacks, so that a later version may add them."""
-    options = options_of(program)
-    has_faults = "--proxies" in options.get("playground", {})
-    lacking = {"top", "sample", "doctor"} - options.keys() | (set() if has_faults else {"playground"})
-    with cluster(program, ["--proxies"] if has_faults else ["--replicas", "0"]) as url:
-        facts = {"options": options,
-                 "answers": {call: answer_to(program, call, url) for call in CALLS if call.split()[0] not in lacking},
-                 "metrics": metrics_of(program, url), "defaults": defaults_in(page)}
-        if "prompt" in options:
-            facts["prompt"] = prompt_of(program, url)
-        if has_faults:
-            facts["faults"] = faults_of(program, url)
-        return facts
+    with cluster(program, ["--proxies"]) as url:
+        return {"options": options_of(program), "answers": {call: answer_to(program, call, url) for call in CALLS},
+                "metrics": metrics_of(program, url), "defaults": defaults_in(page),
+                "prompt": prompt_of(program, url), "faults": faults_of(program, url)}
 
 
 def broken(released: Any, today: Any, where: str = "") -> list[str]:
@@ -253,29 +241,7 @@ def as_text(facts: Facts) -> str:
     return "{\n" + ",\n".join(f' "{name}": {{\n{part}\n }}' for name, part in zip(facts, parts)) + "\n}"
 
 
-# Corrections that docs/upgrading.md tells of.
-CORRECTED: set[str] = set()
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", choices=["record", "check"])
-    parser.add_argument("program", type=Path)
-    parser.add_argument("page", type=Path)
-    parser.add_argument("released", type=Path, nargs="*")
-    given = parser.parse_args()
-    today = record(given.program.resolve(), given.page)
-    if given.what == "record":
-        print(as_text(today))
-        return 0
-    if not given.released:
-        parser.error("check needs the facts of a release")
-    complaints = [f"{file}: {each}" for file in given.released
-                  for each in broken(json.loads(file.read_text()), today) if each not in CORRECTED]
-    print(*complaints, sep="\n", end="\n" if complaints else "")
-    print(f"{len(complaints)} facts of the released versions no longer hold")
-    return 1 if complaints else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    print(as_text(record(Path(sys.argv[1]).resolve(), Path(sys.argv[2]))))
