@@ -63,8 +63,10 @@ class survey::round {
     static constexpr std::size_t most_waiting_readers = 32;
     static constexpr std::size_t most_kept_links = 128;
 
-    [[nodiscard]] bool of_service() const { return !settings_.service.empty(); }
-    [[nodiscard]] node_role role_of_entries() const { return of_service() ? node_role::sentinel : node_role::primary; }
+    [[nodiscard]] bool uses_sentinel() const { return !settings_.service.empty(); }
+    [[nodiscard]] node_role role_of_entries() const {
+        return uses_sentinel() ? node_role::sentinel : node_role::primary;
+    }
     [[nodiscard]] bool has_view() const {
         return std::ranges::any_of(sources_, [](const node_visit* v) { return !v->view.empty(); });
     }
@@ -75,13 +77,13 @@ class survey::round {
     void enter(const listed_node& node) {
         const bool is_server = !settings_.replicas.empty() || of_.kind_ == deployment_kind::single_server;
         const auto as_node = is_server ? visit_as::server : visit_as::entry;
-        if (start(node.address, of_service() ? visit_as::sentinel : as_node)) entries_.push_back(node);
+        if (start(node.address, uses_sentinel() ? visit_as::sentinel : as_node)) entries_.push_back(node);
     }
 
     void enter_known(std::size_t count) {
         const auto enough = entries_.size() + count;
         for (const listed_node& node : of_.reached_) {
-            if (entries_.size() < enough && of_service() == (node.role == node_role::sentinel)) enter(node);
+            if (entries_.size() < enough && uses_sentinel() == (node.role == node_role::sentinel)) enter(node);
         }
     }
 
@@ -146,7 +148,7 @@ class survey::round {
     // A wrong address may lead to another deployment, whose nodes must not be asked.
     [[nodiscard]] bool belongs(const node_visit& visit) const {
         if (visit.failure) return false;
-        if (of_service()) return !visit.view.empty() && visit.is_sentinel;
+        if (uses_sentinel()) return !visit.view.empty() && visit.is_sentinel;
         const auto entry = entry_at(visit.address);
         if (entry != entries_.end()) return entry->id.empty() || entry->id == visit.id;
         return ids_.empty() || (visit.is_in_cluster && ids_.contains(visit.id));
@@ -162,7 +164,7 @@ class survey::round {
                 if (ids_.insert(node.id).second || is_entry) start(node.address, visit_as::member);
             } else if (node.role == node_role::sentinel) {
                 start(node.address, visit_as::sentinel);
-            } else if (of_service() || questions_.follows_replication) {
+            } else if (uses_sentinel() || questions_.follows_replication) {
                 start(node.address, visit_as::server);
             }
         }
@@ -171,7 +173,7 @@ class survey::round {
     survey_result merged() {
         if (sources_.empty()) throw exception{failure_of_seeds()};
         std::ranges::stable_sort(sources_, {}, [this](const node_visit* v) { return entry_at(v->address); });
-        if (of_service()) return {.kind = deployment_kind::service, .nodes = merge_servers(visits_, of_sentinels())};
+        if (uses_sentinel()) return {.kind = deployment_kind::service, .nodes = merge_servers(visits_, of_sentinels())};
         if (std::ranges::none_of(sources_, &node_visit::is_in_cluster)) {
             if (settings_.cluster || settings_.seeds.size() > 1) {
                 throw exception{error{errc::not_a_cluster, sources_.front()->address.text() +
@@ -224,7 +226,7 @@ class survey::round {
             all.server_code = why->server_code();
             all.text += (all.text.empty() ? "" : "; ") + seed.text() + ": " + why->text();
         }
-        if (of_service()) all.text = "no sentinel reported the service " + settings_.service + " (" + all.text + ")";
+        if (uses_sentinel()) all.text = "no sentinel reported the service " + settings_.service + " (" + all.text + ")";
         return error{std::move(all)};
     }
 

@@ -234,7 +234,7 @@ struct client::state {
     clients::leader_follower waiters;
     io::time_point last_look{};
     // Sentinels announce changes at any time. And calls that fail at once would never read that a node is back.
-    const bool looks_regularly = engine->of_service() || engine->settings().when_down == down_policy::fail;
+    const bool looks_regularly = engine->uses_sentinel() || engine->settings().when_down == down_policy::fail;
     clients::extension_slot extension;
 };
 

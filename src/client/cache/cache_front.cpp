@@ -91,7 +91,7 @@ bool cache_front::answers_request(request& r) {
 }
 
 bool cache_front::has_order(const request& r) const noexcept {
-    return r.has_caller() || !engine_.has_waiters();
+    return r.has_caller() || !engine_.is_synchronous();
 }
 
 bool cache_front::answers(request& r) {

@@ -153,7 +153,7 @@ void joined_reads::resume() noexcept {
             send(next);
             continue;
         }
-        dissolve(place, [this, has_news = !engine_.has_waiters()](request& r) mutable {
+        dissolve(place, [this, has_news = !engine_.is_synchronous()](request& r) mutable {
             engine_.proceed(r, [&] {
                 if (!has_news) cache_of(engine_).take_news(r.facts());
                 has_news = true;

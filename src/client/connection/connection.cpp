@@ -417,7 +417,7 @@ void connection::became_ready() {
     connector_.succeeded();
     context_.tally(node_).refusal_of(sends_readonly()) = {};
     ++context_.counters().connects;
-    if (context_.has_waiters()) socket_.allow_blocking();
+    if (context_.is_synchronous()) socket_.allow_blocking();
     const protocol::handshake& done = handshake_.accept(record_.ready_at());
     record_.tell_ready();
     if (wants_tracking()) tracking_.begin(done);

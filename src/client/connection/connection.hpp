@@ -481,7 +481,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Replicas of a cluster need READONLY, and so do single ones that would redirect reads: see
     /// handshake_settings::wants_redirect. Sentinels do not know it.
     [[nodiscard]] bool sends_readonly() const noexcept {
-        return reading_only_ && !context_.of_service() && context_.settings().replicas.empty() &&
+        return reading_only_ && !context_.uses_sentinel() && context_.settings().replicas.empty() &&
                !context_.is_sentinel(node_);
     }
     [[nodiscard]] bool wants_tracking() const noexcept {

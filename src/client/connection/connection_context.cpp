@@ -34,7 +34,7 @@ connection_context::connection_context(io::context& loop, config settings, detai
       config_{with_exceptions_caught(std::move(settings), thrown_)},
       servers_{servers},
       drive_{how},
-      has_waiters_{how == drive::by_waiters},
+      is_synchronous_{how == drive::by_waiters},
       connect_commands_{protocol::encode_connect_commands(config_.on_connect)},
       router_{seed != 0 ? seed : io::fresh_seed(this),
               // Without discovery, all addresses are from the user.

@@ -113,9 +113,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] const config& settings() const noexcept { return config_; }
     [[nodiscard]] drive driven() const noexcept { return drive_; }
     void set_drive(drive how) noexcept { drive_ = how; }
-    /// Whether threads wait for replies (synchronous clients), no matter which thread runs the event loop at the
-    /// moment.
-    [[nodiscard]] bool has_waiters() const noexcept { return has_waiters_; }
+    /// Whether threads wait for replies, no matter which thread runs the event loop at the moment.
+    [[nodiscard]] bool is_synchronous() const noexcept { return is_synchronous_; }
     [[nodiscard]] detail::layout layout() const noexcept { return servers_; }
     /// Whether calls wait until the seed has said what the layout is.
     [[nodiscard]] bool is_undecided() const noexcept { return servers_ == detail::layout::undecided; }
@@ -124,7 +123,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// Whether there is one primary, which gets all commands except reads from replicas.
     [[nodiscard]] bool one_shard() const noexcept { return servers_ != detail::layout::cluster; }
     /// Whether sentinels name the primary.
-    [[nodiscard]] bool of_service() const noexcept { return servers_ == detail::layout::service; }
+    [[nodiscard]] bool uses_sentinel() const noexcept { return servers_ == detail::layout::service; }
     [[nodiscard]] bool closed() const noexcept { return closed_; }
     /// Whether the client belongs to the parent process, and this is a forked child. Does not require the lock.
     [[nodiscard]] bool inherited() const noexcept { return inherited_; }
@@ -302,7 +301,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     config config_;
     detail::layout servers_;
     drive drive_;
-    const bool has_waiters_;
+    const bool is_synchronous_;
     std::vector<protocol::connect_command> connect_commands_;
     std::optional<io::tls_context> tls_;
     std::optional<io::tls_context> sentinel_tls_;

@@ -79,7 +79,7 @@ void promotion_watch::reconnect(lost_primary& v, io::time_point now) {
 role_probe& promotion_watch::probe_of(routing::node_id node) {
     role_probe::owner& self = *this;
     // With sentinels, the ordinary connections are only for primaries: see handshake_settings::must_be_primary.
-    return probes_.try_emplace(node, engine_, self, node, engine_.of_service()).first->second;
+    return probes_.try_emplace(node, engine_, self, node, engine_.uses_sentinel()).first->second;
 }
 
 void promotion_watch::role_told(role_probe& by, const std::optional<topology::role_facts>& role) {

@@ -25,7 +25,7 @@ void replica_watch::map_changed(io::time_point now) {
     if (stopped_ || !engine_.topology().reads_replicas()) return;
     try {
         const bool has_new_primary =
-            checks_always() && engine_.of_service() && !shards_.contains(engine_.router().primary(0));
+            checks_always() && engine_.uses_sentinel() && !shards_.contains(engine_.router().primary(0));
         if (!scheduled() || has_new_primary) return on_due(now);
         look_at_new_replicas(now);
     } catch (const std::bad_alloc&) {
@@ -58,7 +58,7 @@ void replica_watch::on_due(io::time_point now) {
     routing::router& router = engine_.router();
     forget_unused_shards(now);
     // The client of a single server knows no replica before a REDIRECT, and then there is nothing to check.
-    if (checks_always() && (engine_.of_service() || !router.replicas().empty())) {
+    if (checks_always() && (engine_.uses_sentinel() || !router.replicas().empty())) {
         for (const routing::node_id primary : router.primaries()) use_shard(primary, now);
     }
     if (checks_on_reads()) return engine_.timers().add(*this, now + watch_period);
@@ -257,7 +257,7 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     answered(node);
     if (!role || !role->primary || !router.is_replica(node)) return;
     const auto head = router.head_of(node);
-    if (!engine_.of_service() && engine_.nodes().answers(head) && !entry_of(head, false).follows) {
+    if (!engine_.uses_sentinel() && engine_.nodes().answers(head) && !entry_of(head, false).follows) {
         // A failover has just begun, or the node has left the cluster: CLUSTER RESET turns it into a primary without
         // slots.
         engine_.topology().want(node);

@@ -152,7 +152,7 @@ void single_server_updater::relies_on(routing::node_id node, topology::reliance 
     if (publishes && for_next_message_) {
         // Not before this call: a synchronous client would not hear the answers before its next one.
         doubt(*std::exchange(for_next_message_, std::nullopt));
-        if (search_.is_running()) hold(engine_.has_waiters() ? patience() : engine_.settings().suspect_after);
+        if (search_.is_running()) hold(engine_.is_synchronous() ? patience() : engine_.settings().suspect_after);
     } else if (pace_->takes(how, now)) {
         check(node, how);
     }
@@ -237,7 +237,7 @@ void single_server_updater::answered(question& q, const result<reply_view>& answ
     if (!q.is_wanted) return;
     // Between the calls of a synchronous client, a question makes no progress.
     const bool is_late = !answer && (answer.error() == errc::timed_out || answer.error() == errc::cannot_connect);
-    was_interrupted_ = was_interrupted_ || (is_late && has_rested_ && engine_.has_waiters());
+    was_interrupted_ = was_interrupted_ || (is_late && has_rested_ && engine_.is_synchronous());
 
     search::answer said{.at = q.at};
     const routing::query_outcome outcome = routing::outcome_of(answer);

@@ -167,7 +167,7 @@ void engine::resumed(io::time_point now) noexcept {
 
 bool engine::is_sentinel(routing::node_id node) const noexcept {
     return layout() == detail::layout::sentinels || layout() == detail::layout::link ||
-           (of_service() && updater().asks(node));
+           (uses_sentinel() && updater().asks(node));
 }
 
 stats engine::statistics() const noexcept {

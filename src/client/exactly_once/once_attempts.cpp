@@ -78,7 +78,7 @@ bool once_attempts::is_refusal(std::string_view error) const noexcept {
 }
 
 bool once_attempts::is_due_to_sharing(std::string_view error) const noexcept {
-    const bool can_be_overtaken = !place_.call->is_confirmed() && !engine_.has_waiters();
+    const bool can_be_overtaken = !place_.call->is_confirmed() && !engine_.is_synchronous();
     if (shared_by_ != nullptr && can_be_overtaken && features::fails_if_overtaken(error)) return true;
     const bool is_for_slots_of_pipeline = has_record_elsewhere_ && features::is_group(dialogue_.form());
     if (shared_by_ != nullptr || is_for_slots_of_pipeline) return features::ends_sharing(error);

@@ -123,7 +123,7 @@ void once_call::start_with_own_record(const error& why) noexcept {
 
 void once_call::enter_order() {
     const bool by_key =
-        !engine_.has_waiters() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
+        !engine_.is_synchronous() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
     const bool is_followed_anyway = engine_.runs_once() && call_.is_confirmed();
     engine_.order().once_calls().enter(place_, by_key,
                                        is_followed_anyway ? once_order::risk::none : attempts_.risk_of_refusal());

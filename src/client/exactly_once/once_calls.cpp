@@ -94,7 +94,7 @@ std::uint64_t once_calls::requests_so_far() const noexcept {
 
 // The caller of a synchronous client waits, and calls of other threads have no order with its call.
 bool once_calls::can_restart_in_order(std::uint64_t requests) const noexcept {
-    return engine_.has_waiters() || (requests_so_far() == requests && !engine_.limits().has_waiting());
+    return engine_.is_synchronous() || (requests_so_far() == requests && !engine_.limits().has_waiting());
 }
 
 int once_calls::least_replicas_for(const command_facts& write) const noexcept {

@@ -7,7 +7,7 @@
 namespace valkeyxx::clients {
 
 void record_trial::begin(const request& transaction) noexcept {
-    if (engine_.has_waiters() || std::exchange(has_begun_, true)) return;
+    if (engine_.is_synchronous() || std::exchange(has_begun_, true)) return;
     transaction_ = &transaction;
     engine_.limits().pause();
     engine_.timers().add(*this, io::clock::now() + engine_.settings().suspect_after);

@@ -63,7 +63,7 @@ void copied_command::failed(child_request& part, error why) noexcept {
 // A client that has been idle does not know the replicas that were added meanwhile.
 void copied_command::ask_sentinels() {
     const bool is_recent = engine_.router().age().refreshed_since(need_.called - topology::age::most_for_all_nodes);
-    if (!engine_.of_service() || need_.takes_earlier || is_recent) return;
+    if (!engine_.uses_sentinel() || need_.takes_earlier || is_recent) return;
     const encoded_command& refresh = refresh_command_.emplace(topology_refresh()).encoded();
     refresh_.set_command(refresh.bytes(), refresh.facts());
     open_.hold();

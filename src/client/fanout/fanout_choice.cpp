@@ -19,7 +19,7 @@ constexpr const char* wait_needs_slot =
 
 // Another lane has other connections.
 bool misses_writes_of_lanes(const engine& e, const request& r) noexcept {
-    return routing::asks_for_replicas(r.facts()) && !e.has_waiters() && e.settings().lanes > 1;
+    return routing::asks_for_replicas(r.facts()) && !e.is_synchronous() && e.settings().lanes > 1;
 }
 
 bool asks_for_record(const request& r) noexcept {
@@ -66,7 +66,7 @@ bool also_goes_to_replicas(engine& e, const request& r) {
     const command_reach reach = r.facts().info->reach;
     if (reach != command_reach::all_servers && reach != command_reach::running_script) return false;
     if (r.wants(demand::own_target) || r.wants(demand::primary)) return false;
-    if (e.layout() != detail::layout::one_server) return e.of_service();
+    if (e.layout() != detail::layout::one_server) return e.uses_sentinel();
     // Further seeds and former primaries count as replicas, too. A kill is not checked, so it needs a reason to go
     // there.
     if (reach == command_reach::running_script && e.settings().replicas.empty() && !e.topology().reads_replicas())

@@ -60,7 +60,7 @@ void round::start_part(std::size_t index, io::time_point deadline) {
     facts.route = key_route::any;  // it goes to this node, whatever its keys are
     facts.repeatable = true;       // it only reads
     p.set_command(r.command.bytes(), facts);
-    p.pin(whom, router.is_replica(whom) && (r.by_replica || engine_->of_service()));
+    p.pin(whom, router.is_replica(whom) && (r.by_replica || engine_->uses_sentinel()));
     if (router.is_replica(whom) && facts.info->id == command_id::scan) {
         engine_->topology().want_replicas();
         p.prefer_replica();

@@ -43,7 +43,7 @@ scatter::scatter(engine& e, request& whole, target to, bool each)
 void scatter::pin_to(routing::node_id node) {
     const auto& router = engine_.router();
     const bool reading =
-        router.is_replica(node) && (engine_.of_service() || whole_.facts().info->has(command_flags::readonly));
+        router.is_replica(node) && (engine_.uses_sentinel() || whole_.facts().info->has(command_flags::readonly));
     destinations_.push_back({.at = router.at(node), .node = node, .reading = reading});
 }
 
@@ -260,7 +260,7 @@ std::optional<topology_need> scatter::needs() const noexcept {
     // The caller of `each` sees which nodes have answered. A service goes on without its sentinels. A node
     // that runs a script reports no topology.
     topology_need need{.since = called_ - topology::age::most_for_all_nodes,
-                       .or_known = each_ || engine_.of_service() || routing::stops_script(facts_)};
+                       .or_known = each_ || engine_.uses_sentinel() || routing::stops_script(facts_)};
     if (how_ != routing::spread::one) return need;
     const bool has_keys = facts_.route == key_route::slot && facts_.how != handling::names_slot;
     const auto is_member = [this](const endpoint& at) { return engine_.router().member_at(at) != routing::no_node; };
@@ -331,7 +331,7 @@ std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) c
     const write_tracker& writes = writes_of(engine_);
     auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
     // The writes that wait for a failover are those of other threads.
-    const bool passes = engine_.has_waiters() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
+    const bool passes = engine_.is_synchronous() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
     if (!has_reply && !passes && engine_.nodes().has_waiting_for(to.node))
         why = routing::error_for(routing::wait_ledger::doubt::retried);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);

@@ -138,7 +138,7 @@ void monitor_hub::on_due(io::time_point now) {
 
 // Nodes do not announce a new node, or a new role, to a client that only listens.
 void monitor_hub::watch_topology(io::time_point now) {
-    if (engine_.of_service()) return;
+    if (engine_.uses_sentinel()) return;
     const bool due = refresh_at_ && now >= *refresh_at_;
     if (!refresh_at_ || due) {
         refresh_at_ = now + topology::refresh_gap(features::subscriptions::refresh_every, engine_.router().random());

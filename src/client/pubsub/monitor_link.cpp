@@ -47,7 +47,7 @@ void monitor_link::detach() noexcept {
 void monitor_link::open() {
     engine& e = hub_.owner();
     // The ordinary connection of a service accepts only the primary.
-    const bool reading = e.of_service() && e.router().is_replica(node_);
+    const bool reading = e.uses_sentinel() && e.router().is_replica(node_);
     if (connection_ && connection_->reading() != reading) detach();
     if (!connection_) {
         connection_ = e.nodes().new_link(node_);

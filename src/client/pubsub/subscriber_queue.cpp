@@ -47,8 +47,8 @@ bool handler_call::is_here(const engine& client) noexcept {
 }
 
 subscriber_queue::subscriber_queue(engine& e, message_source* hub, const subscriber_options& options,
-                                   leader_follower* turns)
-    : engine_{e.self()}, hub_{hub}, options_{options}, turns_{turns} {}
+                                   leader_follower* waiting_threads)
+    : engine_{e.self()}, hub_{hub}, options_{options}, waiting_threads_{waiting_threads} {}
 
 subscriber_queue::~subscriber_queue() = default;
 
@@ -239,7 +239,7 @@ void subscriber_queue::end(const error& why) noexcept {
 void subscriber_queue::wake(const channel_handler_ptr& own) {
     if (waiters_.has_threads(awaited::message)) {
         waiters_.wake_thread(awaited::message);
-    } else if (handler_ || waiters_.has_calls(awaited::message) || (own && turns_ == nullptr)) {
+    } else if (handler_ || waiters_.has_calls(awaited::message) || (own && waiting_threads_ == nullptr)) {
         defer();
     }
 }

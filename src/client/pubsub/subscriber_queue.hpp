@@ -60,8 +60,9 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     using wanted = std::map<std::pair<item_id, scope>, bool>;  // true: the subscription is live
     using interest = detail::subscriber_interest;
 
-    /// @param turns  runs the event loop for threads that wait; nullptr: the event loop always runs
-    subscriber_queue(engine& e, message_source* hub, const subscriber_options& options, leader_follower* turns);
+    /// @param waiting_threads  runs the event loop for threads that wait; nullptr: the event loop always runs
+    subscriber_queue(engine& e, message_source* hub, const subscriber_options& options,
+                     leader_follower* waiting_threads);
     ~subscriber_queue() override;
 
     [[nodiscard]] message_source* hub() const noexcept { return hub_; }
@@ -70,7 +71,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     [[nodiscard]] std::shared_ptr<engine> owner() const noexcept { return engine_->inherited() ? nullptr : engine_; }
     /// Why there is no owner. Requires no lock.
     [[nodiscard]] error end_reason() const { return engine_->end_reason(); }
-    [[nodiscard]] leader_follower* turns() const noexcept { return turns_; }
+    [[nodiscard]] leader_follower* waiting_threads() const noexcept { return waiting_threads_; }
 
     // --- called by the hub ---
 
@@ -177,7 +178,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     // With an event loop, messages for handlers of single subscriptions have a queue of their own. Threads that wait
     // take all messages from queue_, and call the handlers.
     [[nodiscard]] message_queue& queue_for(const channel_handler_ptr& own) noexcept {
-        if (turns_ != nullptr) return queue_;
+        if (waiting_threads_ != nullptr) return queue_;
         message_queue& to = own ? handled_ : queue_;
         to.continue_after(own ? queue_ : handled_);  // to find the oldest message of both
         return to;
@@ -212,7 +213,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     std::shared_ptr<engine> engine_;
     message_source* hub_;  // nullptr after close()
     subscriber_options options_;
-    leader_follower* turns_;
+    leader_follower* waiting_threads_;
     message_queue queue_;
     message_queue handled_;
     queue_gaps gaps_;

@@ -18,37 +18,38 @@ subscription_hubs& subscription_hubs::of(engine& e) {
 }
 
 std::shared_ptr<subscriber_queue> subscription_hubs::subscriber(const subscriber_options& options,
-                                                                leader_follower* turns) {
+                                                                leader_follower* waiting_threads) {
     message_source* const none = nullptr;
     if (engine_.inherited())
-        return std::make_shared<subscriber_queue>(engine_, none, options, turns);  // all its functions report the fork
+        // All its functions report the fork.
+        return std::make_shared<subscriber_queue>(engine_, none, options, waiting_threads);
     if (options.when_full == overflow::wait) {
-        return subscriber(std::make_unique<subscription_hub>(engine_, false), options, turns);
+        return subscriber(std::make_unique<subscription_hub>(engine_, false), options, waiting_threads);
     }
     if (!common_) {
         common_ = std::make_unique<subscription_hub>(engine_, engine_.settings().pushes == push_connection::shared);
         if (why_no_map_) common_->no_map(*why_no_map_);
     }
-    return queue_at(*common_, options, turns);
+    return queue_at(*common_, options, waiting_threads);
 }
 
 std::shared_ptr<subscriber_queue> subscription_hubs::subscriber(std::unique_ptr<message_source> own,
                                                                 const subscriber_options& options,
-                                                                leader_follower* turns) {
+                                                                leader_follower* waiting_threads) {
     if (engine_.inherited()) {
         message_source* const none = nullptr;
-        return std::make_shared<subscriber_queue>(engine_, none, options, turns);
+        return std::make_shared<subscriber_queue>(engine_, none, options, waiting_threads);
     }
     message_source& hub = *own;
     if (why_no_map_) hub.no_map(*why_no_map_);
     own_.push_back(std::move(own));
-    return queue_at(hub, options, turns);
+    return queue_at(hub, options, waiting_threads);
 }
 
 std::shared_ptr<subscriber_queue> subscription_hubs::queue_at(message_source& hub, const subscriber_options& options,
-                                                              leader_follower* turns) {
+                                                              leader_follower* waiting_threads) {
     try {
-        auto made = std::make_shared<subscriber_queue>(engine_, &hub, options, turns);
+        auto made = std::make_shared<subscriber_queue>(engine_, &hub, options, waiting_threads);
         hub.add(*made);
         if (engine_.closed()) made->end(engine_.end_reason());
         return made;

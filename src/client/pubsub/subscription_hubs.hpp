@@ -30,11 +30,11 @@ class subscription_hubs final : public subscription_service {
     static subscription_hubs& of(engine& e);
 
     /// Creates the queue of a new subscriber.
-    /// @param turns  see subscriber_queue
-    std::shared_ptr<subscriber_queue> subscriber(const subscriber_options& options, leader_follower* turns);
+    /// @param waiting_threads  see subscriber_queue
+    std::shared_ptr<subscriber_queue> subscriber(const subscriber_options& options, leader_follower* waiting_threads);
     /// The same with a source of its own.
     std::shared_ptr<subscriber_queue> subscriber(std::unique_ptr<message_source> own, const subscriber_options& options,
-                                                 leader_follower* turns);
+                                                 leader_follower* waiting_threads);
     /// From now on this node serves the subscriber's channels and patterns. Requires that it has no subscriptions.
     void use_node(subscriber_queue& subscriber, const endpoint& node);
     /// A subscriber of the hub has left.
@@ -49,7 +49,7 @@ class subscription_hubs final : public subscription_service {
 
   private:
     [[nodiscard]] std::shared_ptr<subscriber_queue> queue_at(message_source& hub, const subscriber_options& options,
-                                                             leader_follower* turns);
+                                                             leader_follower* waiting_threads);
 
     engine& engine_;
     std::optional<error> why_no_map_;  // set while there is no topology

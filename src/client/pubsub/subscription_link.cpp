@@ -59,7 +59,7 @@ void subscription_link::detach() noexcept {
 void subscription_link::open() {
     engine& e = hub_.owner();
     // An ordinary connection of a service accepts only the primary. The node may have another role than before.
-    const bool reading = e.of_service() && e.router().is_replica(node_);
+    const bool reading = e.uses_sentinel() && e.router().is_replica(node_);
     if (connection_ && !shared_ && connection_->reading() != reading) detach();
     if (!connection_) attach();
     state_ = state::opening;

@@ -113,7 +113,7 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
     }
     commit_group& group = *groups_[s.node];
     // The call of a thread has no order with those of other threads.
-    const bool after_shared = !engine_.has_waiters() || r.has_caller() || engine_.fences().precede(r.facts());
+    const bool after_shared = !engine_.is_synchronous() || r.has_caller() || engine_.fences().precede(r.facts());
     r.route.asking = s.asking;
     group.enter(r, ++turns_, after_shared);
     if (r.is_wrapped() && r.wants(demand::for_group) && r.facts().route == key_route::cross_slot) {
@@ -213,7 +213,7 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     connection& on = *write.wire.on;
     if (on.is_in_side_channel()) activate(on.node());
     const wrapped_command::effect effect = effect_of(write, reply);
-    if (effect == wrapped_command::effect::not_replicated) return put_off(write);
+    if (effect == wrapped_command::effect::not_replicated) return repeat_after_pause(write);
     if (effect == wrapped_command::effect::none) return confirmed(write, reply);
     assert(on.exclusive());
     // The rest of the engine goes on as if the write had ended.
@@ -228,12 +228,12 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     engine_.no_memory(write, executed::yes);
 }
 
-void confirmed_writes::put_off(request& write) {
+void confirmed_writes::repeat_after_pause(request& write) {
     write.waited.has_run = true;
     write.wrapped()->repeats_after_reply();
     write.route.last_error = error{errc::timed_out, "the primary refuses writes, so no replica can confirm it"};
     write.move_to(request::place::nowhere);
-    engine_.recovery().put_off(write);
+    engine_.recovery().repeat_after_pause(write);
 }
 
 void confirmed_writes::confirmed(request& write, reply_view reply) noexcept {
@@ -262,7 +262,7 @@ bool confirmed_writes::may_repeat(const request& write) const noexcept {
     if (write.facts().how == handling::once_record) return true;
     if (!routing::is_replicated_each_time(write.facts()) && !routing::is_reading_transaction(write.facts()))
         return false;
-    const bool has_no_order = !write.has_caller() && (engine_.has_waiters() || write.own().apart());
+    const bool has_no_order = !write.has_caller() && (engine_.is_synchronous() || write.own().apart());
     if (write.is_wrapped() || has_no_order) return true;
     return written_.has_begun() && !written_.follow(write.facts(), write.bytes(), write.number());
 }

@@ -79,7 +79,7 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     [[nodiscard]] static bool can_ask(const own_wait& own) noexcept;
     [[nodiscard]] static bool is_over(const own_wait& own) noexcept;
     // Sends a wrapped write again after a pause.
-    void put_off(request& write);
+    void repeat_after_pause(request& write);
     [[nodiscard]] bool may_repeat(const request& write) const noexcept;
 
     void confirmed(request& write, reply_view reply) noexcept override;

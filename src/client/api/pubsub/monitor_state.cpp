@@ -12,12 +12,12 @@ namespace valkeyxx {
 namespace clients {
 
 std::shared_ptr<subscriber_queue> new_monitor(engine& e, const target& nodes, const subscriber_options& options,
-                                              leader_follower* turns) {
+                                              leader_follower* waiting_threads) {
     if (!features::can_be_monitored(nodes)) {
         throw exception{error{errc::invalid_argument,
                               "a monitor needs a target that stays the same, such as on_all_nodes() or on(node)"}};
     }
-    return subscription_hubs::of(e).subscriber(std::make_unique<monitor_hub>(e, nodes), options, turns);
+    return subscription_hubs::of(e).subscriber(std::make_unique<monitor_hub>(e, nodes), options, waiting_threads);
 }
 
 }  // namespace clients

@@ -14,8 +14,8 @@ class subscriber_queue;
 
 /// The queue of a new monitor. Requires the engine's lock. Throws `exception` with `invalid_argument` for a target that
 /// cannot be monitored.
-/// @param turns  see subscriber_queue
+/// @param waiting_threads  see subscriber_queue
 std::shared_ptr<subscriber_queue> new_monitor(engine& e, const target& nodes, const subscriber_options& options,
-                                              leader_follower* turns);
+                                              leader_follower* waiting_threads);
 
 }  // namespace valkeyxx::clients

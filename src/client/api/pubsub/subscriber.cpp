@@ -77,7 +77,7 @@ void leave_all(clients::subscriber_queue& queue, channel_kind kind, scope where 
 class waiting_subscriber final : public clients::waiter, public clients::queue_waiter {
   public:
     explicit waiting_subscriber(clients::subscriber_queue& from) : from_{from} {}
-    void wake() noexcept override { from_.turns()->finish(*this); }
+    void wake() noexcept override { from_.waiting_threads()->finish(*this); }
     clients::connection* awaited() noexcept override {
         return from_.hub() == nullptr ? nullptr : from_.hub()->only_connection();
     }
@@ -109,15 +109,15 @@ auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point dea
     if (!queue.takes_turn()) {
         if (auto found = look()) return found;
     }
-    const clients::leader_follower::guest here{*queue.turns()};
-    look_around(*engine, *queue.turns(), lock);
+    const clients::leader_follower::guest here{*queue.waiting_threads()};
+    look_around(*engine, *queue.waiting_threads(), lock);
     auto found = look();
     for (; !found && io::clock::now() < deadline; found = look()) {
         if (clients::caller_cancelled()) return clients::cancelled_by_scope();
         waiting_subscriber waiter{queue};
         clients::allow_cancelling(waiter);
         queue.add(waiter, what);
-        queue.turns()->wait(lock, waiter, deadline);
+        queue.waiting_threads()->wait(lock, waiter, deadline);
         queue.remove(waiter);
     }
     return found;

@@ -38,8 +38,8 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
             .framework = c.framework,
             .database = c.database,
             .resp3 = c.protocol != 2,
-            .wants_redirect = e.one_shard() && !(reading && (e.of_service() || !c.replicas.empty())),
-            .must_be_primary = e.of_service() && !reading,
+            .wants_redirect = e.one_shard() && !(reading && (e.uses_sentinel() || !c.replicas.empty())),
+            .must_be_primary = e.uses_sentinel() && !reading,
             .no_evict = c.no_evict,
             .no_touch = c.no_touch,
             .commands = e.connect_commands()};
@@ -80,7 +80,7 @@ void handshaker::shake_hands(const credentials& with) {
 }
 
 bool handshaker::checks_name() const {
-    return context_.of_service() && !context_.is_sentinel(owner_.node()) && !owner_.reading() &&
+    return context_.uses_sentinel() && !context_.is_sentinel(owner_.node()) && !owner_.reading() &&
            !io::stream::address_of(owner_.at());
 }
 

@@ -163,9 +163,9 @@ void liveness_check::ping(io::time_point now) {
         return;
     }
     // After a pause, messages are read first. A write would discard those that a peer has sent before it left.
-    has_put_off_ping_ = is_late && !has_put_off_ping_;
-    ping_at_ = now + (has_put_off_ping_ ? between_pings() / 2 : between_pings());
-    if (!has_put_off_ping_ && !owner_.paused() && !suspected()) pushes_.listener().on_ping_due();
+    has_delayed_ping_ = is_late && !has_delayed_ping_;
+    ping_at_ = now + (has_delayed_ping_ ? between_pings() / 2 : between_pings());
+    if (!has_delayed_ping_ && !owner_.paused() && !suspected()) pushes_.listener().on_ping_due();
 }
 
 void liveness_check::look(io::time_point now) {
@@ -212,7 +212,7 @@ void liveness_check::rest(io::time_point now) {
         owner_.after_replies();  // the last commands were withdrawn, so no reply has led to this
     } else if (owner_.unused() && (handshake_.incomplete() || !context_.node_listener().needed(owner_))) {
         owner_.close();  // a new connection may get more; or the node has left, and the last reply has arrived
-    } else if (!context_.has_waiters() && !owner_.has_listener() && idle_time > 0ms) {
+    } else if (!context_.is_synchronous() && !owner_.has_listener() && idle_time > 0ms) {
         ping_at_ = now + idle_time;
     }
 }

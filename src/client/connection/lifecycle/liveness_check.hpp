@@ -122,7 +122,7 @@ class liveness_check {
     io::time_point asked_at_{};
     io::clock::duration round_trip_{};
     bool asks_first_ = false;  // PING before the first command of the next stream
-    bool has_put_off_ping_ = false;
+    bool has_delayed_ping_ = false;
 };
 
 }  // namespace valkeyxx::clients

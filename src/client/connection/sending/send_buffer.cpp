@@ -19,7 +19,7 @@ send_buffer::send_buffer(connection& owner, connection_context& context, protoco
       mux_{mux},
       socket_{socket},
       limit_{limit},
-      may_delay_{!context.has_waiters() && context.settings().delay_writes} {}
+      may_delay_{!context.is_synchronous() && context.settings().delay_writes} {}
 
 void send_buffer::reserve(std::size_t entries, std::size_t bytes) {
     mux_.reserve(entries);

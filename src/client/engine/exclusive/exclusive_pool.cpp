@@ -478,7 +478,7 @@ void exclusive_pool::close_unneeded() {
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
         for (const member& s : h.members) {
-            const bool may_stay = !engine_.of_service() && s.on->held() && !routing::terms_of(s.reason).like_shared;
+            const bool may_stay = !engine_.uses_sentinel() && s.on->held() && !routing::terms_of(s.reason).like_shared;
             const bool replaced = !s.on->reading() && !may_stay && !may_await_replies(engine_, *s.on);
             if (((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
                 unneeded.push_back(s.on);

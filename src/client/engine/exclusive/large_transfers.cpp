@@ -28,7 +28,7 @@ void large_transfers::review() noexcept {
 }
 
 void large_transfers::watch(const connection& on, std::uint64_t call) noexcept try {
-    if (!engine_.has_waiters() || engine_.nodes().shared_connection(on.node(), on.reading()) != &on) return;
+    if (!engine_.is_synchronous() || engine_.nodes().shared_connection(on.node(), on.reading()) != &on) return;
     const auto is_it = [&on](const transfer& t) { return t.node == on.node() && t.reading == on.reading(); };
     if (std::any_of(transfers_.begin(), transfers_.end(), is_it)) return;
     transfers_.push_back({.node = on.node(), .reading = on.reading(), .call = call});
@@ -45,7 +45,7 @@ void large_transfers::note_request(const request& r, const routing::step& s) {
 }
 
 void large_transfers::note_pipeline() noexcept {
-    for (routing::node_id node = 0; engine_.has_waiters() && node < engine_.router().known_nodes(); ++node) {
+    for (routing::node_id node = 0; engine_.is_synchronous() && node < engine_.router().known_nodes(); ++node) {
         for (const bool reading : {false, true}) {
             const connection* const on = engine_.nodes().shared_connection(node, reading);
             if (on != nullptr && has_large_requests(*on)) watch(*on, 0);

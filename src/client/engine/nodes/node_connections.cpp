@@ -25,7 +25,7 @@ std::shared_ptr<connection> node_connections::new_exclusive(routing::node_id nod
 
 std::shared_ptr<connection> node_connections::new_link(routing::node_id node) {
     engine_.introduce();
-    const bool reading = engine_.of_service() && engine_.router().is_replica(node);  // others accept only primaries
+    const bool reading = engine_.uses_sentinel() && engine_.router().is_replica(node);  // others accept only primaries
     return std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading);
 }
 
@@ -75,8 +75,8 @@ bool node_connections::needed(const connection& c) const noexcept {
     if (c.reading()) return engine_.router().is_replica(c.node());
     if (engine_.layout() == detail::layout::link) return engine_.updater().asks(c.node());
     // With sentinels, replicas only have connections for reads: see handshake_settings::must_be_primary.
-    return engine_.of_service() ? engine_.router().is_primary(c.node()) || engine_.updater().asks(c.node())
-                                : engine_.router().is_member(c.node());
+    return engine_.uses_sentinel() ? engine_.router().is_primary(c.node()) || engine_.updater().asks(c.node())
+                                   : engine_.router().is_member(c.node());
 }
 
 void node_connections::try_other_addresses(connection& c) {
@@ -146,7 +146,7 @@ void node_connections::close_unneeded() {
         // Seeds whose address differs from the one in the topology, nodes that have left, replicas that were promoted.
         if (!needed(*c) && c->unused()) {
             c->close();
-        } else if (engine_.of_service() && !needed(*c) && !c->reading()) {
+        } else if (engine_.uses_sentinel() && !needed(*c) && !c->reading()) {
             // The old primary still accepts writes. They are lost when a sentinel turns it into a replica.
             c->fail(error{errc::connection_lost, "another node has taken over as the primary"});
         } else if (c->waits_in_vain(c->suspected() && is_forgotten(*c)) && engine_.health().gives_up(*c)) {

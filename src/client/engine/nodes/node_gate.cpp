@@ -92,7 +92,7 @@ bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
 }
 
 void node_gate::review_refusal(const request& r, routing::node_id node) noexcept {
-    if (node == no_node || engine_.has_waiters()) return;  // The calls of threads have no order.
+    if (node == no_node || engine_.is_synchronous()) return;  // The calls of threads have no order.
     routing::node_status& status = engine_.router().status(node);
     if (!engine_.order().retries().holds_for(node) && !status.has_probe() && !r.route.attempt.was_refused())
         status.doubt_refusal();
@@ -202,7 +202,7 @@ void node_gate::hold(request& r, routing::node_id node) {
 // A synchronous client learns nothing between calls. If rare calls all failed at once, no refresh would ever end.
 bool node_gate::waits_for_refresh(request& r) {
     const auto now = io::clock::now();
-    const bool is_outdated = engine_.has_waiters() && now < resumed_at_ + engine_.settings().suspect_after;
+    const bool is_outdated = engine_.is_synchronous() && now < resumed_at_ + engine_.settings().suspect_after;
     if (!is_outdated || !engine_.updater().busy()) return false;
     engine_.order().wait_until(r, now + std::chrono::milliseconds{1}, false);
     return true;

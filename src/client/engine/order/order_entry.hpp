@@ -34,7 +34,7 @@ class order_entry final : public routing::call_order::call, public timed {
     routing::node_id split_at = routing::no_node;    ///< see request_order::may_be_split()
     routing::order_key enrolled = routing::no_slot;  ///< what its sequences were chosen for
     std::uint64_t calm_since = 0;                    ///< see request_order::changes_; 0: it has had trouble
-    bool has_just_passed = false;                    ///< the gate after a wait, and is being routed
+    bool has_just_passed = false;                    ///< request_order::lets_pass() after a wait, and is being routed
     bool is_probe = false;                           ///< it has had TRYAGAIN, and has waited for no other call since
     bool is_reading = false;                         ///< see `sent_on_to`
     // Kept by the retry_queue.

@@ -132,7 +132,7 @@ void request_order::watch(routing::node_id node) {
     watched_[node] = true;
 }
 
-// --- the gate ---
+// --- who may pass ---
 
 bool request_order::passes(request& r, origin from, const routing::step& next) {
     assert(r.where() == request::place::nowhere);
@@ -334,7 +334,7 @@ void request_order::go_on(order_entry& e) {
     const bool may_have_successor =
         e.is_reading && (e.sent_on_to != primary_for(engine_, r) || e.now().is(routing::call_trait::behind_write));
     if (e.sent_on_to == no_node || may_have_successor) {
-        if (gate(r, origin::resumed)) engine_.dispatcher().route(r);
+        if (lets_pass(r, origin::resumed)) engine_.dispatcher().route(r);
         return;
     }
     r.route.attempt.was_sent_to(e.sent_on_to);
@@ -424,13 +424,13 @@ void request_order::stop_waiting_for_topology(const error& why) noexcept {
 // --- what happens to requests that were sent ---
 
 void request_order::slots_left(routing::node_id from) {
-    if (engine_.has_waiters() && callers_ == 0) return;
+    if (engine_.is_synchronous() && callers_ == 0) return;
     watch(from);
     note_change();
 }
 
 void request_order::doubt_scripts_on(connection& c) {
-    if (engine_.has_waiters() && callers_ == 0) return;
+    if (engine_.is_synchronous() && callers_ == 0) return;
     watch(c.node());
     c.for_each_in_flight([&](request& r) {
         if (r.order.entry == nullptr || (r.facts().how != handling::script && !r.is_wrapped())) return;

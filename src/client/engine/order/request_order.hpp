@@ -25,7 +25,7 @@ namespace valkeyxx::clients {
 
 class request_order {
   public:
-    /// From where a request comes to the gate.
+    /// From where a request comes to lets_pass().
     enum class origin : std::uint8_t {
         submitted,         ///< it is new, or has waited for a recent topology
         got_room,          ///< it has waited for room in its shard
@@ -38,7 +38,7 @@ class request_order {
 
     /// Whether the request may go on. If not, it waits here or for room, or has failed.
     /// @param next  for origin::routed: the step that sends it
-    [[nodiscard]] bool gate(request& r, origin from, const routing::step& next = {}) {
+    [[nodiscard]] bool lets_pass(request& r, origin from, const routing::step& next = {}) {
         const bool is_new = from == origin::submitted || from == origin::connection_ready;
         return (is_new && idle() && once_.empty() && r.order.entry == nullptr) || passes(r, from, next);
     }

@@ -33,7 +33,7 @@ bool only_reads(const request& r) noexcept {
 
 // The calls of threads have no order, and a pattern waits for each reply.
 bool is_among_calls(const engine& e, const request& r) noexcept {
-    return !e.has_waiters() && !r.facts().info->has(command_flags::of_pattern) && r.leases() == nullptr &&
+    return !e.is_synchronous() && !r.facts().info->has(command_flags::of_pattern) && r.leases() == nullptr &&
            !r.own().apart();
 }
 

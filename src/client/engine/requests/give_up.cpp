@@ -46,7 +46,7 @@ error timeout_of(engine& e, const request& r, routing::overdue_request state, ro
     // Sentinels may report that the primary is down which the topology names. The problem of the updater consists of
     // the errors of the client's own queries, so it is not added to those.
     const bool is_single = e.layout() == detail::layout::one_server;
-    const bool no_primary = !router.ready() || ((e.of_service() || is_single) && !state.may_have_run);
+    const bool no_primary = !router.ready() || ((e.uses_sentinel() || is_single) && !state.may_have_run);
     const std::string problem = no_primary && r.is_from_user() ? e.updater().problem() : std::string{};
     if (!problem.empty() && e.layout() == detail::layout::cluster) return {errc::no_topology, problem};
     if (const auto& missing = e.topology().why_missing(); missing && !problem.empty() && !router.ready())

@@ -23,7 +23,7 @@ void request_dispatcher::start(request& r) {
 }
 
 void request_dispatcher::dispatch(request& r, request_order::origin from) {
-    if (!engine_.order().gate(r, from)) return;
+    if (!engine_.order().lets_pass(r, from)) return;
     const routing::node_id node = r.route.attempt.start_quickly(engine_.router());
     if (node == routing::no_node) {
         // A command without keys takes no room in a shard, but must not overtake those that wait for it.
@@ -118,7 +118,7 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
         }
     }
     if (s.act == routing::action::send) {
-        if (engine_.order().gate(r, request_order::origin::routed, s)) send(r, s);
+        if (engine_.order().lets_pass(r, request_order::origin::routed, s)) send(r, s);
     } else if (s.act == routing::action::wait) {
         if (!engine_.gate().keeps_waiting(r, s))
             engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);

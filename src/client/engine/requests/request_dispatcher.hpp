@@ -1,5 +1,5 @@
 // Leads a tracked request to a connection. routing::attempt decides each step; this class performs it, after
-// request_order::gate(). Requires the engine's lock. Functions that are not noexcept may throw std::bad_alloc: see
+// request_order::lets_pass(). Requires the engine's lock. Functions that are not noexcept may throw std::bad_alloc: see
 // engine::proceed().
 #pragma once
 
@@ -26,9 +26,9 @@ class request_dispatcher final {
     /// Routes a request that has not been sent yet, unless it must wait for others.
     void dispatch(request& r, request_order::origin from);
     void perform(request& r, const routing::step& s);
-    /// Routes a request that has passed the gate after a wait.
+    /// Routes a request that request_order has let pass after a wait.
     void route(request& r);
-    /// A request with key_route::unlisted comes to the gate, where it may have to wait.
+    /// A request with key_route::unlisted comes to request_order, where it may have to wait.
     void look_up_ahead(const request& r) { resolver_.ask_ahead(r); }
 
     /// Whether the request may be repeated for the nth time, after a lost connection.

@@ -232,7 +232,7 @@ void request_recovery::review_server(connection& on, const routing::redirect& sa
     const auto now = io::clock::now();
     routing::router& router = engine_.router();
     if (!topology::has_expired(on.ready_at(), now) || on.reading()) return;
-    if (!engine_.of_service()) {
+    if (!engine_.uses_sentinel()) {
         if (said.target && router.named(*said.target, on.node()) == on.node()) on.renew();
         return;
     }
@@ -249,7 +249,7 @@ void request_recovery::start_over(request& r, std::string_view text, bool in_ord
     const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
     hooks::sent_again(engine_, r, from, s);
-    if (s.act != routing::action::send || (in_order && !engine_.has_waiters()))
+    if (s.act != routing::action::send || (in_order && !engine_.is_synchronous()))
         r.route.last_error = resp::read_server_error(text);
     const auto how = in_order ? request_order::returning::strictly : request_order::returning::refused;
     if (s.act != routing::action::finish && !engine_.order().returned(r, how)) return;
@@ -292,7 +292,7 @@ bool request_recovery::has_calls_to_drain(connection& c) const {
 }
 
 void request_recovery::leave_former_primary(connection& c) {
-    if (!c.ready() || !c.suspected() || !c.is_common() || engine_.of_service()) return;
+    if (!c.ready() || !c.suspected() || !c.is_common() || engine_.uses_sentinel()) return;
     const routing::router& router = engine_.router();
     if (engine_.one_shard() && router.is_primary(c.node())) return;
     auto leaving = repeatable_on(c);
@@ -469,7 +469,7 @@ void request_recovery::leave_detour(request& r) {
     start_again(r);
 }
 
-void request_recovery::put_off(request& r) {
+void request_recovery::repeat_after_pause(request& r) {
     if (!engine_.order().returned(r, request_order::returning::unharmed)) return;
     engine_.dispatcher().perform(
         r, {.act = routing::action::wait, .own_reason = true, .delay = engine_.settings().max_retry_delay});
@@ -482,10 +482,10 @@ void request_recovery::start_again(request& r) {
 
 bool request_recovery::held_back(request& r) {
     const routing::node_id node = r.route.attempt.at();
-    const bool is_leaving = engine_.of_service() && engine_.router().status(node).is_leaving();
+    const bool is_leaving = engine_.uses_sentinel() && engine_.router().status(node).is_leaving();
     // A WAIT may be queued behind it.
     if (is_leaving) hooks::sent_again(engine_, r, node, {.act = routing::action::wait});
-    const bool waits = !engine_.order().gate(r, request_order::origin::connection_ready) ||
+    const bool waits = !engine_.order().lets_pass(r, request_order::origin::connection_ready) ||
                        (is_leaving && engine_.gate().keeps_for_successor(r, node));
     if (!waits && !engine_.fences().holds(r, node)) return false;
     // Later requests may still be queued where it comes from.

@@ -34,7 +34,7 @@ class request_recovery final : public request_events {
     /// Sends a write again that has run, since its confirmation has failed.
     void repeat(request& r, const error& why);
     /// The same after a pause, if the server cannot confirm it at the moment.
-    void put_off(request& r);
+    void repeat_after_pause(request& r);
     /// Routes a request again that was stopped just before its connection.
     void start_again(request& r);
     /// If the shared connection is silent, the requests leave it that may be repeated and have another primary by now.

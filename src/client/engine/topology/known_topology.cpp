@@ -89,7 +89,7 @@ bool known_topology::keeps(request& r) {
         }
     }
     // Threads that wait for their replies have no order among each other.
-    engine_.order().wait_for_topology(r, !engine_.has_waiters() && routing::concerns_later_commands(r.facts()));
+    engine_.order().wait_for_topology(r, !engine_.is_synchronous() && routing::concerns_later_commands(r.facts()));
     updater_->need(need->since, io::clock::now());
     return true;
 }

@@ -26,7 +26,7 @@ bool flusher::has_waiting() const noexcept {
 
 void flusher::flush(std::unique_lock<std::mutex>* lock) noexcept {
     const bool is_from_outside = std::exchange(called_from_outside_, false);
-    const bool may_delay = !is_from_outside && !engine_.has_waiters();
+    const bool may_delay = !is_from_outside && !engine_.is_synchronous();
     // Limited, since other threads can add work during each of them: this one would never get to read.
     int unlocked_writes = is_from_outside && lock != nullptr ? 16 : 0;
     // A failed flush moves requests to other connections, which need a flush then, too. So do connections of requests
@@ -68,7 +68,7 @@ void flusher::write_all() noexcept {
 // The event loop may already know of replies on other connections, and their callbacks will start commands for the same
 // nodes. If each turn wrote for itself, n connections that are readable together would lead to n writes to each node.
 bool flusher::can_wait() const noexcept {
-    if (engine_.has_waiters() || engine_.one_shard() || engine_.closed()) return false;
+    if (engine_.is_synchronous() || engine_.one_shard() || engine_.closed()) return false;
     if (can_resume()) return false;  // until they are admitted, a limit would refuse new commands
     return std::any_of(dirty_.begin(), dirty_.end(), [](const connection& c) { return c.awaits_reply(); }) &&
            !engine_.loop().stopped();

@@ -124,7 +124,7 @@ void turn_runner::end_call(std::unique_lock<std::mutex>& lock) noexcept {
             output_.write_all();
         return;
     }
-    if (!flush_posted_ && !engine_.has_waiters() && !completing_here()) {
+    if (!flush_posted_ && !engine_.is_synchronous() && !completing_here()) {
         // As flush_soon(). But the thread of the event loop may run at once, and should find the lock free.
         output_.called_from_outside();
         flush_posted_ = was_posted_unlocked_ = true;
