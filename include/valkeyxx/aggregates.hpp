@@ -5,8 +5,7 @@
 //   person ada = cluster.execute(hmget("user:1", "name", "born", "city").as<person>());
 //   auto where = cluster.execute(raw<std::vector<point>>("GEOPOS", "k", "a", "b"));   // point { double x, y; }
 //
-// Replies of names and values, such as that of HGETALL, are refused: <valkeyxx/structures.hpp> reads these. Only
-// a structure of one string and one number reads one name and its value.
+// Replies of names and values, such as that of HGETALL, are refused: <valkeyxx/structures.hpp> reads these.
 #pragma once
 
 #include <cstddef>
@@ -30,39 +29,20 @@ template <class T>
 concept record = std::is_class_v<T> && std::is_aggregate_v<T> && std::is_default_constructible_v<T> && !has_codec<T> &&
                  !is_read_by_name<T>;
 
-template <class T>
-concept one_text = std::is_same_v<T, std::string> || std::is_same_v<T, std::string_view>;
-
 /// A type with a reply_to of the program is none, since that may read an array.
 template <class T>
-concept one_value = std::is_arithmetic_v<T> || one_text<T> || read_by_codec<T>;
+concept one_value =
+    std::is_arithmetic_v<T> || std::is_same_v<T, std::string> || std::is_same_v<T, std::string_view> || has_codec<T>;
 
-template <class T>
-concept one_number = std::is_arithmetic_v<T> && !std::is_same_v<T, bool>;
-
-template <class Member>
-using value_in = without_optional<std::remove_cvref_t<Member>>;
-
-/// Whether the members of a structure are one string and one number. They can hold one name and its value.
-template <class Parts>
-inline constexpr bool are_name_and_value = false;
-template <class A, class B>
-inline constexpr bool are_name_and_value<std::tuple<A, B>> =
-    (one_text<value_in<A>> && one_number<value_in<B>>) || (one_number<value_in<A>> && one_text<value_in<B>>);
-
-/// A structure that would get names in members that are meant for values.
-template <class T>
-concept misreads_names = uses_positions<T> && !are_name_and_value<typename reply_to<T>::parts>;
-
-/// Whether a `T` is or contains such a structure that reads an array of single values. What a reply_to of the program
-/// passes to its parts is not known, so these do not count.
+/// Whether a `T` is or contains a structure that reads an array of single values by position. What a reply_to of the
+/// program passes to its parts is not known, so these do not count.
 /// @tparam Around  the types that contain this one; a structure may contain a list of itself
 template <class T, class... Around>
 consteval bool has_flat_record();
 
 template <class T, class... Around, class... Part>
 consteval bool has_flat_record(std::type_identity<std::tuple<Part...>> /*parts*/) {
-    return (misreads_names<T> && ... && one_value<value_in<Part>>) ||
+    return (uses_positions<T> && ... && one_value<without_optional<std::remove_cvref_t<Part>>>) ||
            (has_flat_record<std::remove_cvref_t<Part>, T, Around...>() || ...);
 }
 
@@ -75,9 +55,9 @@ consteval bool has_flat_record() {
     }
 }
 
-/// Whether such a structure gets the whole reply.
+/// Whether a structure reads the whole reply by position.
 template <class T>
-concept is_whole_record = misreads_names<without_optional<T>> && read_by_library<T>;
+concept is_whole_record = uses_positions<without_optional<T>> && read_by_library<T>;
 
 template <class T, class Usual>
     requires(is_whole_record<T> || has_flat_record<T>())
@@ -106,8 +86,7 @@ struct reply_to<T> {
 
     static result<T> from(reply_view v) {
         constexpr std::size_t fields = boost::pfr::tuple_size_v<T>;
-        const bool takes_map = detail::are_name_and_value<parts>;
-        if (!v.is_aggregate() || (!takes_map && v.kind() == value_kind::map) || v.size() != fields) {
+        if (!v.is_aggregate() || v.kind() == value_kind::map || v.size() != fields) {
             return detail::shape_error("an array of " + std::to_string(fields), v);
         }
         T made{};

@@ -10,8 +10,6 @@
 //
 // encode() runs when a command is created, and may throw. It may also return a std::string_view of the object.
 // decode() runs while the client holds its lock, so it must not call the client, and must not keep the text.
-//
-// A `reply_to` of your own for a vector of bytes replaces the library's codec for all reading, but not for writing.
 #pragma once
 
 #include <concepts>
@@ -59,8 +57,8 @@ template <storable T>
 /// The value for which this text was stored. Error: `unexpected_reply`, or that of the codec.
 template <storable T>
 [[nodiscard]] result<T> from_stored(std::string_view text) {
-    if constexpr (detail::read_by_codec<T>) {
-        return codec<T>::decode(text);
+    if constexpr (detail::has_codec<T>) {
+        return detail::decode_by_codec<T>(text);
     } else if constexpr (detail::storable_time<T>) {
         return detail::time_from_text<T>(text);
     } else {

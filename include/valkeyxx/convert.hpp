@@ -57,13 +57,16 @@ concept read_by_library = std::is_same_v<typename reply_to<T>::built_in, T>;
 template <class T>
 concept uses_positions = read_by_library<T> && requires { typename reply_to<T>::by_position; };
 
-/// The types whose codec the program has not chosen.
-template <class T>
-concept byte_vector = std::is_same_v<T, std::vector<std::uint8_t>> || std::is_same_v<T, std::vector<std::byte>>;
-
-/// Whether the type's codec reads its strings. A reply_to of the program comes before a codec of the library.
-template <class T>
-concept read_by_codec = has_codec<T> && (!byte_vector<T> || read_by_library<T>);
+/// Reads a string with the type's codec.
+template <has_codec T>
+result<T> decode_by_codec(std::string_view text) {
+    if constexpr (std::is_same_v<T, std::vector<std::uint8_t>> || std::is_same_v<T, std::vector<std::byte>>) {
+        static_assert(read_by_library<T>,
+                      "the library's codec reads a vector of bytes, so your reply_to would get no string: remove it, "
+                      "or specialize reply_to for a type of your own");
+    }
+    return codec<T>::decode(text);
+}
 
 /// Whether decoding a reply with text only copies that text, so that a container can construct the element in place.
 template <class T>
@@ -71,20 +74,19 @@ concept copies_text = !has_codec<T> && (std::is_same_v<T, std::string> ||
                                         (std::is_same_v<T, std::optional<std::string>> && read_by_library<T>));
 
 /// A container with a codec is read from a string only, since its elements need not be readable. The exception is a
-/// vector of bytes, which can also be read from an array of them.
+/// vector of numbers, which can also be read from an array.
 template <class T>
-concept reads_other_replies = !read_by_codec<T> || !requires { typename T::value_type; } ||
-                              (byte_vector<T> && requires { sizeof(reply_to<typename T::value_type>); });
+concept reads_other_replies =
+    !has_codec<T> || !requires { typename T::value_type; } || std::is_same_v<T, std::vector<std::uint8_t>>;
 
 }  // namespace detail
 
-/// Converts a reply: a string with the type's `codec` if it has one, anything else with its `reply_to`. If a program
-/// has its own `reply_to` for a vector of bytes, that reads strings, too. If the reply has the wrong type, the error
-/// names the expected and the actual one.
+/// Converts a reply: a string with the type's `codec` if it has one, anything else with its `reply_to`. If the reply
+/// has the wrong type, the error names the expected and the actual one.
 template <class T>
 [[nodiscard]] result<T> decode(reply_view reply) {
-    if constexpr (detail::read_by_codec<T>) {
-        if (detail::has_text(reply)) return codec<T>::decode(reply.text());
+    if constexpr (detail::has_codec<T>) {
+        if (detail::has_text(reply)) return detail::decode_by_codec<T>(reply.text());
     }
     if constexpr (detail::reads_other_replies<T> && requires { sizeof(reply_to<T>); }) {
         return reply_to<T>::from(reply);

@@ -61,19 +61,19 @@ struct two {
     Second second;
 };
 
-TEST(by_position, reads_one_name_and_its_value_into_a_string_and_a_number) {
+TEST(by_position, is_refused_for_a_string_and_a_number) {
     using reading = two<std::string, double>;
-    EXPECT_FALSE(is_refused<reading>("HGETALL", "k"));
-    EXPECT_FALSE(is_refused<std::optional<reading>>("CONFIG", "GET", "port"));
-    EXPECT_FALSE(is_refused<std::vector<entry<reading>>>("XRANGE", "k", "-", "+"));
-    EXPECT_FALSE((is_refused<two<int, std::string>>("HGETALL", "k")));
-    for (const auto* reply : {"*2\r\n+celsius\r\n+21.5\r\n", "%1\r\n+celsius\r\n+21.5\r\n"}) {
-        const reading read = decode<reading>(reply_from(reply)).value();
-        EXPECT_EQ(read.first, "celsius");
-        EXPECT_EQ(read.second, 21.5);
-    }
-    EXPECT_FALSE(decode<reading>(reply_from("%2\r\n+a\r\n:1\r\n+b\r\n:2\r\n")));
-    EXPECT_FALSE((decode<two<int, std::string>>(reply_from("%1\r\n+name\r\n+Ada\r\n"))));
+    EXPECT_TRUE(is_refused<reading>("HGETALL", "k"));
+    EXPECT_TRUE(is_refused<std::optional<reading>>("CONFIG", "GET", "port"));
+    EXPECT_TRUE(is_refused<std::vector<entry<reading>>>("XRANGE", "k", "-", "+"));
+    EXPECT_TRUE((is_refused<two<int, std::string>>("HGETALL", "k")));
+    EXPECT_EQ(decode<reading>(reply_from("%1\r\n+celsius\r\n+21.5\r\n")).error(), errc::unexpected_reply);
+}
+
+TEST(by_position, reads_a_member_and_its_score) {
+    using ranked = two<std::string, double>;
+    EXPECT_FALSE(is_refused<ranked>("ZPOPMIN", "k"));
+    EXPECT_EQ(decode<ranked>(reply_from("*2\r\n+ada\r\n,21.5\r\n")).value().second, 21.5);
 }
 
 TEST(by_position, is_refused_for_two_strings_or_two_numbers) {

@@ -1,12 +1,7 @@
 // A program's reply_to comes before what the library has for the same type.
-//
-// It is not among the tests of types, since their program reads vectors of bytes with the library's codecs.
 #include <gtest/gtest.h>
 
-#include <concepts>
-#include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -20,15 +15,6 @@
 
 namespace valkeyxx::testing::own_reply_to_test {
 namespace {
-
-using bytes = std::vector<std::byte>;
-using octets = std::vector<std::uint8_t>;
-
-struct file {
-    bytes content;
-    std::optional<octets> preview;
-};
-BOOST_DESCRIBE_STRUCT(file, (), (content, preview))
 
 struct label {
     std::string text;
@@ -59,19 +45,6 @@ struct values_as {
 }  // namespace valkeyxx::testing::own_reply_to_test
 
 namespace valkeyxx {
-
-// One byte, which has the size of the reply. No codec would give that.
-template <>
-struct reply_to<std::vector<std::byte>> {
-    static result<std::vector<std::byte>> from(reply_view v) {
-        return std::vector{static_cast<std::byte>(v.is_aggregate() ? v.size() : v.text().size())};
-    }
-};
-
-template <std::same_as<std::uint8_t> Octet>
-struct reply_to<std::vector<Octet>> {
-    static result<std::vector<Octet>> from(reply_view v) { return std::vector{static_cast<Octet>(v.text().size())}; }
-};
 
 template <>
 struct reply_to<std::optional<testing::own_reply_to_test::two_texts>> {
@@ -116,32 +89,6 @@ std::string two_fields() {
     return array({bulk("a"), bulk("1"), bulk("b"), bulk("2")});
 }
 
-TEST(own_reply_to, of_a_vector_of_bytes_reads_every_reply) {
-    EXPECT_EQ(decode<bytes>(reply_from(bulk("abc"))).value(), bytes{std::byte{3}});
-    EXPECT_EQ(decode<bytes>(reply_from("_\r\n")).value(), bytes{std::byte{0}});
-    EXPECT_EQ(decode<bytes>(reply_from(two_fields())).value(), bytes{std::byte{4}});
-}
-
-TEST(own_reply_to, that_is_partial_counts_as_well) {
-    EXPECT_EQ(decode<octets>(reply_from(bulk("abc"))).value(), octets{3});
-}
-
-TEST(own_reply_to, is_used_inside_containers) {
-    EXPECT_EQ(decode<std::optional<bytes>>(reply_from(bulk("ab"))).value(), bytes{std::byte{2}});
-    EXPECT_EQ((decode<std::map<std::string, octets>>(reply_from(two_fields())).value().at("b")), octets{1});
-}
-
-TEST(own_reply_to, is_used_for_members_and_stored_values) {
-    const auto read = decode<file>(reply_from(array({bulk("content"), bulk("abc"), bulk("preview"), bulk("ab")})));
-    EXPECT_EQ(read.value().content, bytes{std::byte{3}});
-    EXPECT_EQ(read.value().preview, octets{2});
-    EXPECT_EQ(from_stored<bytes>("abcd").value(), bytes{std::byte{4}});
-}
-
-TEST(own_reply_to, leaves_bytes_as_arguments) {
-    EXPECT_EQ(to_stored(octets{'a', 'b'}), "ab");
-}
-
 TEST(own_reply_to, of_an_optional_structure_is_not_refused) {
     const auto by_name = read_reply(commands::hgetall("k").as<std::optional<two_texts>>(), two_fields());
     EXPECT_EQ(by_name.value_or(two_texts{}).second, "2");
@@ -157,7 +104,6 @@ Fields fields_of_an_entry() {
 
 TEST(own_reply_to, may_read_the_fields_of_a_stream) {
     EXPECT_EQ(fields_of_an_entry<field_count>(), field_count{2});
-    EXPECT_EQ(fields_of_an_entry<bytes>(), bytes{std::byte{4}});
     EXPECT_EQ(fields_of_an_entry<values_as<two_texts>>().values.second, "2");
 }
 
