@@ -14,6 +14,8 @@ endif()
 list(FILTER cli_sources EXCLUDE REGEX "/cli/main\\.cpp$")
 add_library(valkeyxx_cli_code STATIC ${cli_sources})
 valkeyxx_headers_of(valkeyxx_cli_code cli)
+# Only its inline code, since a shared library hides the rest.
+target_link_libraries(valkeyxx_cli_code PUBLIC valkeyxx_base)
 target_link_libraries(valkeyxx_cli_code PRIVATE valkeyxx_testing_internals CLI11::CLI11 nlohmann_json::nlohmann_json)
 if(VALKEYXX_TLS)
   target_link_libraries(valkeyxx_cli_code PRIVATE OpenSSL::SSL)

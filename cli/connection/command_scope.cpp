@@ -5,8 +5,8 @@
 #include <cctype>
 #include <string>
 
+#include "base/same_word.hpp"
 #include "cli/common/glob.hpp"
-#include "cli/common/same_word.hpp"
 #include "cli/connection/node_choice.hpp"
 
 namespace valkeyxx::cli {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/node_choice.hpp"
 #include "cli/connection/own_standing.hpp"

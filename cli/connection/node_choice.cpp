@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 
 namespace valkeyxx::cli {
 

@@ -9,7 +9,7 @@
 #include <valkeyxx/observer.hpp>
 #include <valkeyxx/topology_refresh.hpp>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 #include "cli/connection/node_choice.hpp"
 #include "cli/connection/roster.hpp"
 #include "cli/exec/delivery_watch.hpp"

@@ -10,8 +10,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include "base/same_word.hpp"
 #include "cli/common/pipe_input.hpp"
-#include "cli/common/same_word.hpp"
 #include "cli/options/duration.hpp"
 #include "cli/options/misplaced_url.hpp"
 #include "cli/output/text.hpp"

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <initializer_list>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::cli {
 
 namespace {
@@ -33,11 +35,10 @@ std::string short_time(double seconds) {
 }
 
 std::string ascii_text(std::string_view text) {
-    constexpr std::string_view digits = "0123456789abcdef";
     std::string safe;
     for (const char c : text) {
         if (const auto byte = static_cast<unsigned char>(c); byte < ' ' || byte > '~') {
-            safe += {'\\', 'x', digits[byte >> 4U], digits[byte & 15U]};
+            safe += "\\x" + base::hex_of_number(c);
         } else {
             safe += c;
         }

@@ -11,7 +11,7 @@
 #include <valkeyxx/cancel.hpp>
 #include <valkeyxx/print.hpp>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 #include "cli/common/signal_wait.hpp"
 #include "cli/output/csv.hpp"
 #include "cli/output/text.hpp"

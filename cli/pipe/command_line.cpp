@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::cli {
 
 namespace {
@@ -168,9 +170,7 @@ std::optional<line_flaw> split_line(char* p, char* end, std::vector<std::string_
 
 std::string shown_byte(char c) {
     if (c >= ' ' && c <= '~') return std::string{"'"} + c + "'";
-    constexpr std::string_view digits = "0123456789abcdef";
-    const auto byte = static_cast<unsigned char>(c);
-    return std::string{"byte 0x"} + digits[byte >> 4U] + digits[byte & 15U];
+    return "byte 0x" + base::hex_of_number(c);
 }
 
 }  // namespace valkeyxx::cli

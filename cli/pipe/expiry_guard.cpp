@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/same_word.hpp"
 #include "cli/common/pipe_input.hpp"
-#include "cli/common/same_word.hpp"
 #include "cli/pipe/command_reader.hpp"
 #include "cli/pipe/databases.hpp"
 

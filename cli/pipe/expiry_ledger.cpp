@@ -4,7 +4,7 @@
 #include <charconv>
 #include <initializer_list>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 #include "cli/pipe/command_role.hpp"
 
 namespace valkeyxx::cli {

@@ -55,29 +55,6 @@ input_start start_of(std::string_view first) noexcept {
     return {};
 }
 
-bool is_utf8(std::string_view text) noexcept {
-    unsigned char all = 0;
-    for (const char c : text) all |= static_cast<unsigned char>(c);
-    if (all < 0x80) return true;  // the usual case, which is quick to check
-    while (!text.empty()) {
-        const auto first = static_cast<unsigned char>(text.front());
-        const std::size_t size = first < 0x80   ? 1
-                                 : first < 0xc2 ? 0
-                                 : first < 0xe0 ? 2
-                                 : first < 0xf0 ? 3
-                                 : first < 0xf5 ? 4
-                                                : 0;
-        if (size == 0 || text.size() < size) return false;
-        const auto rest = text.substr(1, size - 1);
-        if (!std::all_of(rest.begin(), rest.end(),
-                         [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) == 0x80; })) {
-            return false;
-        }
-        text.remove_prefix(size);
-    }
-    return true;
-}
-
 std::uint64_t utf16_size(std::string_view utf8) noexcept {
     std::uint64_t units = 0;
     for (const char c : utf8) {

@@ -23,9 +23,6 @@ struct input_start {
 /// Without a byte-order mark, the input is UTF-16 if it begins with two ASCII characters.
 input_start start_of(std::string_view first) noexcept;
 
-/// Whether the whole text is valid UTF-8.
-bool is_utf8(std::string_view text) noexcept;
-
 /// The size of a valid UTF-8 text in UTF-16, in bytes.
 std::uint64_t utf16_size(std::string_view utf8) noexcept;
 

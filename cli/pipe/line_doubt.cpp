@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <optional>
 
-#include "cli/pipe/input_encoding.hpp"
+#include "base/utf8.hpp"
 
 namespace valkeyxx::cli {
 
@@ -47,7 +47,7 @@ std::optional<line_doubt> doubt_about(std::string_view line) noexcept {
     for (const char c : line) least = std::min(least, static_cast<signed char>(c));
     if (least > 0) return std::nullopt;  // only ASCII, the usual case
     if (line.find('\0') != std::string_view::npos) return line_doubt::zero_bytes;
-    if (!is_utf8(line)) return line_doubt::code_page;
+    if (!base::is_utf8(line)) return line_doubt::code_page;
     return looks_delimited(line) ? std::optional{line_doubt::typographic} : std::nullopt;
 }
 

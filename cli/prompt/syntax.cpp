@@ -7,7 +7,7 @@
 
 #include <valkeyxx/print.hpp>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 #include "cli/connection/server_replies.hpp"
 
 namespace valkeyxx::cli::prompting {

@@ -6,7 +6,7 @@
 #include <span>
 #include <string_view>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 
 namespace valkeyxx::cli::prompting {
 

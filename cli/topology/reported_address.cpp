@@ -7,7 +7,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
-#include "cli/common/same_word.hpp"
+#include "base/same_word.hpp"
 
 namespace valkeyxx::cli {
 

@@ -24,13 +24,14 @@ set_target_properties(valkeyxx_testing PROPERTIES EXPORT_NAME testing POSITION_I
 valkeyxx_compiled_together(valkeyxx_testing 50)
 valkeyxx_warnings(valkeyxx_testing)
 valkeyxx_annotate_atomics(valkeyxx_testing)
-target_include_directories(valkeyxx_testing PRIVATE ${PROJECT_BINARY_DIR}/modules/base)  # only for that
+target_include_directories(valkeyxx_testing PRIVATE ${PROJECT_BINARY_DIR}/modules/base)  # only its inline code
 target_compile_options(valkeyxx_testing PRIVATE -ffunction-sections)
 valkeyxx_unoptimized_for_tests(valkeyxx_testing)
 
 # The same with the headers that are not installed.
 add_library(valkeyxx_testing_internals INTERFACE)
-target_include_directories(valkeyxx_testing_internals INTERFACE ${PROJECT_SOURCE_DIR}/components)
+target_include_directories(valkeyxx_testing_internals INTERFACE ${PROJECT_SOURCE_DIR}/components
+  ${PROJECT_BINARY_DIR}/modules/base)
 target_link_libraries(valkeyxx_testing_internals INTERFACE valkeyxx_testing)
 
 if(NOT VALKEYXX_INSTALL)

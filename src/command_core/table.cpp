@@ -91,13 +91,9 @@ constexpr std::size_t longest_word() {
     return longest;
 }
 
-constexpr char upper(char c) noexcept {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : c;
-}
-
 /// FNV-1a over the upper-case word. For a second word, pass the hash of the first one as `start`.
 constexpr std::uint32_t hash(std::string_view word, std::uint32_t start = 2166136261u) noexcept {
-    for (const char c : word) start = (start ^ static_cast<unsigned char>(upper(c))) * 16777619u;
+    for (const char c : word) start = (start ^ static_cast<unsigned char>(ascii_upper(c))) * 16777619u;
     return start;
 }
 
@@ -185,11 +181,6 @@ bool depends_on_values(std::string_view path) noexcept {
 }
 
 }  // namespace
-
-bool same_word(std::string_view a, std::string_view b) noexcept {
-    return a.size() == b.size() &&
-           std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) { return upper(x) == upper(y); });
-}
 
 constinit const listed_command* const detail::command_entries = entries.data();
 

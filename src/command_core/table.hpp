@@ -12,6 +12,8 @@
 #include <string_view>
 #include <type_traits>
 
+#include "base/same_word.hpp"
+
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/detail/handling.hpp>
 #include <valkeyxx/detail/reply_hint.hpp>
@@ -283,8 +285,5 @@ bool changes_are_reported(const listed_command& command) noexcept;
 /// The name of a request in errors: that of its table entry, or its first word if the table does not contain it.
 /// `bytes` must come from the library's encoder, or be empty.
 std::string request_name(const listed_command& command, std::string_view bytes);
-
-/// Compares without regard to the case of ASCII letters, as the server does for names and options.
-bool same_word(std::string_view a, std::string_view b) noexcept;
 
 }  // namespace valkeyxx

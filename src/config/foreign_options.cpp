@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/duration_text.hpp"
 #include "config/url_text.hpp"
 
 namespace valkeyxx::urls {
@@ -22,7 +23,7 @@ std::optional<bool> flag(std::string_view text) {
 
 // "0.5" is in seconds: clients for Python and Go use seconds if there is no unit.
 std::optional<std::chrono::milliseconds> seconds(std::string_view text) {
-    if (const auto d = duration(text)) return d;
+    if (const auto d = base::read_duration(text)) return d;
     const auto point = std::min(text.find('.'), text.size());
     const auto whole = number(text.substr(0, point));
     std::string thousandths{text.substr(std::min(point + 1, text.size()))};
@@ -40,7 +41,7 @@ bool take_seconds(config& c, std::string_view text) {
 }
 
 bool take_timeout(config& c, std::string_view text) {
-    const auto d = duration(text);
+    const auto d = base::read_duration(text);
     if (d) c.command_timeout = *d;
     return d.has_value();
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/duration_text.hpp"
 #include "config/url_hosts.hpp"
 
 namespace valkeyxx::urls {
@@ -19,23 +20,13 @@ std::optional<std::uint64_t> number(std::string_view text) {
     return n;
 }
 
-std::optional<std::chrono::milliseconds> duration(std::string_view text) {
-    const auto digits = text.substr(0, std::min(text.find_first_not_of("0123456789"), text.size()));
-    const auto unit = text.substr(digits.size());
-    const auto n = number(digits);
-    if (n == 0U && unit.empty()) return std::chrono::milliseconds{0};
-    const std::uint64_t factor = unit == "ms" ? 1 : unit == "s" ? 1000 : unit == "m" ? 60'000 : 0;
-    if (!n || factor == 0 || *n > 1'000'000'000) return std::nullopt;
-    return std::chrono::milliseconds{*n * factor};
-}
-
 namespace {
 
 using namespace std::string_view_literals;
 
 template <auto Member>
 bool take_duration(config& c, std::string_view text) {
-    const auto d = duration(text);
+    const auto d = base::read_duration(text);
     if (d) c.*Member = *d;
     return d.has_value();
 }
@@ -172,7 +163,7 @@ bool take_tls_text(config& c, std::string_view text) {
 
 template <auto Member>
 bool take_cache_duration(config& c, std::string_view text) {
-    const auto d = duration(text);
+    const auto d = base::read_duration(text);
     if (d) c.cache.*Member = *d;
     return d.has_value();
 }

@@ -25,7 +25,5 @@ struct option {
 std::span<const option> own_options();
 
 std::optional<std::uint64_t> number(std::string_view text);
-/// "250ms", "5s", "2m".
-std::optional<std::chrono::milliseconds> duration(std::string_view text);
 
 }  // namespace valkeyxx::urls

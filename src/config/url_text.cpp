@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::urls {
 namespace {
 
@@ -78,10 +80,8 @@ result<std::string> decoded(std::string_view text, const std::string& where, std
 }
 
 std::string how_to_write(char c) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    const auto byte = static_cast<unsigned char>(c);
     const std::string shown = c == ' ' ? "blank" : is_control(c) ? "line end, tab or the like" : std::string{c};
-    return std::string{"write %"} + digits[byte >> 4U] + digits[byte & 15U] + " for the " + shown;
+    return "write " + base::percent_escape(c) + " for the " + shown;
 }
 
 error bad_url(const std::string& what) {

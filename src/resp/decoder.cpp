@@ -3,6 +3,7 @@
 
 #include <limits>
 
+#include "base/hex.hpp"
 #include "resp/number.hpp"
 
 namespace valkeyxx::resp {
@@ -23,12 +24,11 @@ std::string_view name_of(value_kind kind) noexcept {
 }
 
 std::string quoted(char byte) {
-    constexpr std::string_view hex = "0123456789abcdef";
     if (byte == '\r') return "CR";
     if (byte == '\n') return "LF";
     const auto code = static_cast<unsigned char>(byte);
     if (code > ' ' && code < 0x7f) return {'\'', byte, '\''};
-    return {'0', 'x', hex[code >> 4U], hex[code & 15U]};
+    return "0x" + base::hex_of_number(byte);
 }
 
 // "a header announces 5 values of one reply, more than the limit of 3"

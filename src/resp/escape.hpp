@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::resp {
 
 /// The letter after the backslash; 0 if `c` has none.
@@ -20,9 +22,7 @@ inline void append_escaped(std::string& out, char c) {
         out += {'\\', letter};
         return;
     }
-    constexpr std::string_view hex = "0123456789abcdef";
-    const auto byte = static_cast<unsigned char>(c);
-    out += {'\\', 'x', hex[byte >> 4U], hex[byte & 15U]};
+    out += "\\x" + base::hex_of_number(c);
 }
 
 }  // namespace valkeyxx::resp

@@ -7,6 +7,7 @@
 #include <limits>
 #include <system_error>
 
+#include "base/same_word.hpp"
 #include "resp/decimal_fraction.hpp"
 
 namespace valkeyxx::resp {
@@ -15,15 +16,6 @@ namespace {
 
 bool is_digit(char c) noexcept {
     return c >= '0' && c <= '9';
-}
-
-// `word` is in lower case and has letters only.
-bool equals_ignoring_case(std::string_view text, std::string_view word) noexcept {
-    if (text.size() != word.size()) return false;
-    for (std::size_t i = 0; i < word.size(); ++i) {
-        if ((text[i] | 0x20) != word[i]) return false;
-    }
-    return true;
 }
 
 bool has_only_digits(std::string_view text) noexcept {
@@ -93,9 +85,9 @@ std::optional<double> parse_real(std::string_view text) noexcept {
         if (!read) return std::nullopt;
         number = *read;
 #endif
-    } else if (equals_ignoring_case(text, "inf")) {
+    } else if (same_word(text, "inf")) {
         number = std::numeric_limits<double>::infinity();
-    } else if (equals_ignoring_case(text, "nan")) {
+    } else if (same_word(text, "nan")) {
         number = std::numeric_limits<double>::quiet_NaN();
     } else {
         return std::nullopt;

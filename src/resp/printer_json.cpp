@@ -7,6 +7,8 @@
 
 #include <valkeyxx/print.hpp>
 
+#include "base/hex.hpp"
+#include "base/utf8.hpp"
 #include "resp/number.hpp"
 #include "resp/utf8.hpp"
 
@@ -135,7 +137,7 @@ class json_printer {
     void put_string(std::string_view text) {
         out_ += '"';
         while (!text.empty()) {
-            const resp::utf8_char c = resp::first_char(text);
+            const base::utf8_char c = base::first_char(text);
             if (const char letter = json_escape_letter(text.front())) {
                 out_ += {'\\', letter};
             } else if (c.size != 0 && resp::is_printable(c.code)) {
@@ -154,8 +156,7 @@ class json_printer {
             put_escaped(0xdc00 + ((code - 0x10000) & 0x3ffU));
             return;
         }
-        constexpr std::string_view hex = "0123456789abcdef";
-        out_ += {'\\', 'u', hex[code >> 12U], hex[code >> 8U & 15U], hex[code >> 4U & 15U], hex[code & 15U]};
+        out_ += "\\u" + base::hex_of_number(static_cast<std::uint16_t>(code));
     }
 
     std::string out_;

@@ -3,6 +3,7 @@
 
 #include <valkeyxx/print.hpp>
 
+#include "base/utf8.hpp"
 #include "resp/escape.hpp"
 #include "resp/utf8.hpp"
 
@@ -12,7 +13,7 @@ std::string to_line(std::string_view text) {
     std::string out;
     out.reserve(text.size());
     while (!text.empty()) {
-        const resp::utf8_char c = resp::first_char(text);
+        const base::utf8_char c = base::first_char(text);
         const auto size = std::max<std::size_t>(c.size, 1);
         if (c.size != 0 && resp::is_printable(c.code)) {
             out += text.substr(0, size);

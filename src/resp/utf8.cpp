@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/utf8.hpp"
+
 namespace valkeyxx::resp {
 namespace {
 
@@ -23,23 +25,6 @@ constexpr std::array invisible{
 
 }  // namespace
 
-utf8_char first_char(std::string_view text) noexcept {
-    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const char32_t first = byte(0);
-    if (first < 0x80) return {1, first};
-    if (first < 0xc2 || first > 0xf4) return {};
-    const std::size_t size = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    if (text.size() < size) return {};
-    char32_t point = first & (0x7fU >> size);
-    for (std::size_t i = 1; i < size; ++i) {
-        if ((byte(i) & 0xc0U) != 0x80) return {};
-        point = point << 6U | (byte(i) & 0x3fU);
-    }
-    const bool overlong = (size == 3 && point < 0x800) || (size == 4 && point < 0x10000);
-    const bool surrogate = point >= 0xd800 && point <= 0xdfff;
-    return overlong || surrogate || point > 0x10ffff ? utf8_char{} : utf8_char{size, point};
-}
-
 bool is_printable(char32_t point) noexcept {
     if (point < 0x7f) return point >= ' ';
     // NOLINTNEXTLINE(readability-qualified-auto): with MSVC it is no pointer
@@ -52,7 +37,7 @@ std::string as_utf8(std::string_view text) {
     std::string out;
     out.reserve(text.size());
     while (!text.empty()) {
-        const std::size_t size = first_char(text).size;
+        const std::size_t size = base::first_char(text).size;
         if (size == 0) {
             const auto byte = static_cast<unsigned char>(text.front());
             out += {static_cast<char>(0xc0U | byte >> 6U), static_cast<char>(0x80U | (byte & 0x3fU))};

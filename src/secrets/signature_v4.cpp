@@ -7,20 +7,10 @@
 #include <array>
 #include <cstdio>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::secrets {
 namespace {
-
-void append_hex(std::string& to, char byte, std::string_view digits) {
-    const auto bits = static_cast<unsigned char>(byte);
-    to += digits[bits / 16U];
-    to += digits[bits % 16U];
-}
-
-std::string hex_of(std::string_view bytes) {
-    std::string text;
-    for (const char byte : bytes) append_hex(text, byte, "0123456789abcdef");
-    return text;
-}
 
 // Everything but the unreserved characters of RFC 3986.
 std::string percent_encoded(std::string_view value) {
@@ -30,8 +20,7 @@ std::string percent_encoded(std::string_view value) {
         if (is_alphanumeric || c == '-' || c == '_' || c == '.' || c == '~') {
             text += c;
         } else {
-            text += '%';
-            append_hex(text, c, "0123456789ABCDEF");
+            text += base::percent_escape(c);
         }
     }
     return text;
@@ -107,9 +96,11 @@ result<std::string> presigned(aws_request request, const aws_keys& keys, std::ch
         query.append(name).append("=").append(percent_encoded(value));
     }
 
-    const std::string canonical = "GET\n/\n" + query + "\nhost:" + host + "\n\nhost\n" + hex_of(sha256.hash(""));
-    const std::string to_sign = algorithm + '\n' + time + '\n' + scope + '\n' + hex_of(sha256.hash(canonical));
-    const std::string signature = hex_of(sha256.hmac(key, to_sign));
+    const std::string canonical =
+        "GET\n/\n" + query + "\nhost:" + host + "\n\nhost\n" + base::hex_of_all(sha256.hash(""));
+    const std::string to_sign =
+        algorithm + '\n' + time + '\n' + scope + '\n' + base::hex_of_all(sha256.hash(canonical));
+    const std::string signature = base::hex_of_all(sha256.hmac(key, to_sign));
     if (sha256.failed()) {
         return error{errc::cannot_connect, "aws_iam: OpenSSL cannot compute HMAC-SHA256; check its configuration"};
     }

@@ -4,17 +4,17 @@
 #include <string>
 #include <string_view>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::testing {
 
 inline std::string percent_encoded(std::string_view text) {
-    constexpr std::string_view hex = "0123456789ABCDEF";
     std::string encoded;
     for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
         if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.') {
             encoded += c;
         } else {
-            encoded += {'%', hex[byte / 16], hex[byte % 16]};
+            encoded += base::percent_escape(c);
         }
     }
     return encoded;

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "testing/servers/server_binary.hpp"
 #include "testing/servers/server_release.hpp"
 #include "testing/system/network.hpp"
@@ -46,12 +47,8 @@ fields to_fields(const admin_reply& flat_pairs) {
 
 // Any text as one word of a configuration file.
 std::string config_word(const std::string& text) {
-    constexpr std::string_view hex = "0123456789abcdef";
     std::string word = "\"";
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        word += {'\\', 'x', hex[byte / 16], hex[byte % 16]};
-    }
+    for (const char c : text) word += "\\x" + base::hex_of_number(c);
     return word + '"';
 }
 

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "routing/slot_tag.hpp"
 
 namespace valkeyxx::features {
@@ -14,10 +15,8 @@ std::string in_slot(std::string_view prefix, std::uint16_t slot) {
 
 }  // namespace
 
-once_records::once_records(std::uint64_t client, std::string prefix) : prefix_{std::move(prefix)} {
-    constexpr std::string_view digits = "0123456789abcdef";
-    for (int shift = 60; shift >= 0; shift -= 4) client_ += digits[(client >> shift) & 0xFU];
-}
+once_records::once_records(std::uint64_t client, std::string prefix)
+    : client_{base::hex_of_number(client)}, prefix_{std::move(prefix)} {}
 
 once_records::reservation once_records::take(std::uint16_t slot) {
     slot_records& all = slots_[slot];

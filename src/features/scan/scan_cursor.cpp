@@ -5,6 +5,8 @@
 #include <charconv>
 #include <optional>
 
+#include "base/hex.hpp"
+
 namespace valkeyxx::features {
 namespace {
 
@@ -26,13 +28,11 @@ std::string hex(std::uint32_t n) {
     return {digits.data(), end};
 }
 
-constexpr std::string_view hex_digits = "0123456789abcdef";
-
 std::string bitmap(const routing::slot_set& slots) {
     std::string text(bitmap_size, '0');
     for (std::uint16_t s = slots.next(0); s < slot_count; s = slots.next(static_cast<std::uint16_t>(s + 1))) {
         char& digit = text[s / 4U];
-        digit = hex_digits[hex_digits.find(digit) | (1U << (s % 4U))];
+        digit = base::hex_digits[base::hex_digits.find(digit) | (1U << (s % 4U))];
     }
     return "m" + text;
 }
@@ -59,10 +59,7 @@ std::string escaped(std::string_view text) {
         if (plain) {
             out += c;
         } else {
-            const auto byte = static_cast<unsigned char>(c);
-            out += '~';
-            out += hex_digits[byte / 16U];
-            out += hex_digits[byte % 16U];
+            out += '~' + base::hex_of_number(c);
         }
     }
     return out;
@@ -98,7 +95,7 @@ std::optional<routing::slot_set> read_bitmap(std::string_view text) {
     if (text.size() != bitmap_size) return std::nullopt;
     routing::slot_set slots;
     for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto digit = hex_digits.find(text[i]);
+        const auto digit = base::hex_digits.find(text[i]);
         if (digit == std::string_view::npos) return std::nullopt;
         for (std::size_t b = 0; b < 4; ++b) {
             if ((digit >> b & 1U) != 0) slots.insert(static_cast<std::uint16_t>(i * 4 + b));

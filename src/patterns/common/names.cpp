@@ -3,6 +3,7 @@
 #include <array>
 #include <system_error>
 
+#include "base/hex.hpp"
 #include "io/system/system.hpp"
 #include "routing/slot_tag.hpp"
 
@@ -22,11 +23,7 @@ std::string random_token() {
     if (const auto failure = io::system::fill_randomly(bytes)) {
         throw std::system_error{failure, "cannot get random numbers from the system"};
     }
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string token;
-    token.reserve(2 * bytes.size());
-    for (const unsigned byte : bytes) token.append({digits[byte >> 4U], digits[byte & 0xFU]});
-    return token;
+    return base::hex_of_all(bytes);
 }
 
 }  // namespace valkeyxx::patterns

@@ -340,6 +340,8 @@ doubts doubts_about(std::string_view input) {
 TEST(command_reader, notices_lines_in_the_code_page_of_a_computer) {
     const auto first = [](std::uint64_t line) { return doubts{{cli::line_doubt::code_page, line}}; };
     EXPECT_EQ(doubts_about("SET a 1\nSET city Z\xfcrich\nSET b \x80\n"), first(2));
+    EXPECT_EQ(doubts_about("SET a \xed\xa0\x80\n"), first(1)) << "a surrogate";
+    EXPECT_EQ(doubts_about("SET a \xe0\x80\x80\n"), first(1)) << "an overlong form";
     EXPECT_EQ(doubts_about("SET city Z\xc3\xbcrich\nSET b \xe2\x82\xac \xf0\x9f\x98\x80\n"), doubts{});
     EXPECT_EQ(doubts_about(resp({"SET", "city", "Z\xfcrich"}) + "SET b \"\\xfc\"\n"), doubts{});
     EXPECT_EQ(doubts_about("# Z\xfcrich\n"), doubts{});

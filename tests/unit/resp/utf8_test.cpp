@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "base/utf8.hpp"
 #include "resp/decoder.hpp"
 #include "resp/utf8.hpp"
 
@@ -21,14 +22,14 @@ std::string json(const std::string& text) {
 }
 
 TEST(utf8, characters_are_read_as_rfc_3629_has_them) {
-    const auto code = [](std::string_view text) { return resp::first_char(text).code; };
+    const auto code = [](std::string_view text) { return base::first_char(text).code; };
     EXPECT_EQ(code("a"), U'a');
     EXPECT_EQ(code("\xc3\xa9"), U'\u00e9');
     EXPECT_EQ(code("\xe2\x82\xac"), U'\u20ac');
     EXPECT_EQ(code("\xf0\x9f\x98\x80"), U'\U0001f600');
     for (const std::string_view wrong : {"\x80", "\xc1\x81", "\xc3", "\xe0\x80\x80", "\xed\xa0\x80", "\xf0\x80\x80\x80",
                                          "\xf4\x90\x80\x80", "\xf5\x80\x80\x80", "\xe2\x82"}) {
-        EXPECT_EQ(resp::first_char(wrong).size, 0U);
+        EXPECT_EQ(base::first_char(wrong).size, 0U);
     }
 }
 
