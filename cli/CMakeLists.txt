@@ -1,6 +1,7 @@
 # The command-line program. Its playground brings up servers with valkeyxx::testing.
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
+find_package(Iconv REQUIRED)  # a part of the C library, except on macOS
 
 file(GLOB_RECURSE cli_sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER cli_sources EXCLUDE REGEX "/system/(linux|posix)/[^/]+$")
@@ -16,6 +17,7 @@ add_library(valkeyxx_cli_code STATIC ${cli_sources})
 valkeyxx_headers_of(valkeyxx_cli_code cli)
 # Only its inline code, since a shared library hides the rest.
 target_link_libraries(valkeyxx_cli_code PUBLIC valkeyxx_base)
+target_link_libraries(valkeyxx_cli_code PUBLIC Iconv::Iconv)
 target_link_libraries(valkeyxx_cli_code PRIVATE valkeyxx_testing_internals CLI11::CLI11 nlohmann_json::nlohmann_json)
 if(VALKEYXX_TLS)
   target_link_libraries(valkeyxx_cli_code PRIVATE OpenSSL::SSL)

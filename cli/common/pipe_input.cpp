@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <stdexcept>
 #include <system_error>
 
 namespace valkeyxx::cli {
@@ -35,6 +36,12 @@ std::optional<std::size_t> pipe_input::read(std::span<char> into) {
         if (errno == EAGAIN || errno == EWOULDBLOCK) return std::nullopt;
         if (errno != EINTR) fail("cannot read", errno);
     }
+}
+
+std::size_t pipe_input::read_now(std::span<char> into) {
+    const auto count = read(into);
+    if (!count) throw std::runtime_error{name_ + " has no data yet and is in non-blocking mode"};
+    return *count;
 }
 
 void pipe_input::fail(const char* doing, int why) const {

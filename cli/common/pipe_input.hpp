@@ -24,6 +24,8 @@ class pipe_input {
     [[nodiscard]] bool is_terminal() const;
     /// Returns how many bytes were read; 0 at the end; nullopt if there are none now. Throws std::system_error.
     std::optional<std::size_t> read(std::span<char> into);
+    /// The same, but throws std::runtime_error if there are none now.
+    std::size_t read_now(std::span<char> into);
 
   private:
     [[noreturn]] void fail(const char* doing, int why) const;

@@ -12,6 +12,7 @@
 
 #include "base/same_word.hpp"
 #include "cli/common/pipe_input.hpp"
+#include "cli/common/text_file.hpp"
 #include "cli/options/duration.hpp"
 #include "cli/options/misplaced_url.hpp"
 #include "cli/output/text.hpp"
@@ -40,16 +41,12 @@ void check_words(const std::vector<std::string>& words) {
     }
 }
 
-std::string whole_input(const std::string& path) {
-    pipe_input input{path};
+std::string bytes_of_stdin() {
+    pipe_input input{"-"};
     std::string all;
     std::array<char, 65'536> part{};
-    for (;;) {
-        const auto count = input.read(part);
-        if (!count) throw std::runtime_error{input.name() + " has no data yet and is in non-blocking mode"};
-        if (*count == 0) return all;
-        all.append(part.data(), *count);
-    }
+    while (const std::size_t count = input.read_now(part)) all.append(part.data(), count);
+    return all;
 }
 
 // The first comma among the words separates keys from arguments.
@@ -57,8 +54,8 @@ std::vector<std::string> eval_words(const std::string& file, std::vector<std::st
     const auto comma = std::ranges::find(words, ",");
     const auto keys = comma - words.begin();
     if (comma != words.end()) words.erase(comma);
-    std::string script = whole_input(file);
-    if (script.starts_with("\xEF\xBB\xBF")) script.erase(0, 3);
+    pipe_input input{file};
+    const std::string script = read_text(input);
     if (script.empty()) throw CLI::ValidationError{"--eval: the script " + file + " is empty"};
     words.insert(words.begin(), {"EVAL", script, std::to_string(keys)});
     return words;
@@ -116,11 +113,11 @@ std::vector<std::string> exec::command_words() const {
     }
     if (app_.count("--eval") != 0) line = eval_words(script_file_, std::move(line));
     check_words(line);
-    if (last_from_stdin_) line.push_back(whole_input("-"));
+    if (last_from_stdin_) line.push_back(bytes_of_stdin());
     if (!tag_from_stdin_.empty()) {
         const auto place = std::find(line.begin(), line.end(), tag_from_stdin_);
         if (place == line.end()) throw CLI::ValidationError{"-X: there is no argument " + tag_from_stdin_};
-        *place = whole_input("-");
+        *place = bytes_of_stdin();
     }
     return line;
 }

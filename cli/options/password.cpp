@@ -4,12 +4,13 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
-#include <fstream>
 #include <stdexcept>
 #include <string_view>
 #include <system_error>
+
+#include "base/secret_text.hpp"
+#include "cli/common/text_file.hpp"
 
 namespace valkeyxx::cli {
 
@@ -57,27 +58,17 @@ class silent_terminal {
 
 }  // namespace
 
-std::string password_in(const std::string& file) {
+std::string password_in(const std::string& file) try {
     constexpr std::size_t longest_line = std::size_t{64} * 1024;
-    errno = 0;
-    std::ifstream from{file, std::ios::binary};
-    std::string line;
-    for (char c = 0; line.size() <= longest_line && from.get(c) && c != '\n';) line += c;
-    if (!from.is_open() || from.bad()) {
-        throw std::runtime_error{"the password file " + file +
-                                 " cannot be read: " + std::generic_category().message(errno)};
-    }
-    if (line.size() > longest_line) {
-        throw std::runtime_error{"the first line of the password file " + file +
-                                 " is longer than 64 KiB; is it the right file?"};
-    }
-    if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF") || line.find('\0') != std::string::npos) {
-        throw std::runtime_error{"the password file " + file + " is in UTF-16; save it as plain text"};
-    }
-    if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
-    line.erase(std::min(line.find('\r'), line.size()));
-    if (line.empty()) throw std::runtime_error{"the first line of the password file " + file + " is empty"};
-    return line;
+    pipe_input input{file == "-" ? "./-" : file};  // stdin is for commands and values
+    const std::string line = read_text(input, longest_line);
+    const std::string subject = "the first line of the password file " + file;
+    if (line.size() > longest_line) throw std::runtime_error{subject + " is longer than 64 KiB; is it the right file?"};
+    const auto password = base::secret_in(line);
+    if (!password) throw std::runtime_error{subject + " cannot be used: " + password.error().text()};
+    return *password;
+} catch (const std::system_error& failure) {
+    throw std::runtime_error{"the password file " + file + " cannot be read: " + failure.code().message()};
 }
 
 std::string ask_for_password() {

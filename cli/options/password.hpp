@@ -5,7 +5,7 @@
 
 namespace valkeyxx::cli {
 
-/// The first line of a file. Throws std::runtime_error if it cannot be read or is empty.
+/// The first line of a text file. Throws std::runtime_error if it cannot be read or is empty.
 std::string password_in(const std::string& file);
 
 /// Asks for the password on the terminal, even if stdin is something else, and does not show what is typed. Throws

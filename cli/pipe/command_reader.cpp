@@ -12,7 +12,7 @@ namespace valkeyxx::cli {
 
 namespace {
 
-constexpr std::size_t least_room = 65'536;
+constexpr std::size_t least_room = text_decoder::least_room;
 constexpr std::size_t usual_capacity = 2 * least_room;
 constexpr std::size_t longest_read = 16 * least_room;  // limits how much give_memory() has to copy
 constexpr std::size_t longest_number = 1 + 20 + 2;     // "$18446744073709551615\r\n"
@@ -36,7 +36,7 @@ bool has_changed_end(std::string_view text) noexcept {
 
 std::span<char> command_reader::room() {
     if (!make_room()) return {};
-    return wide_ ? wide_->room() : std::span{buffer_.get() + filled_, std::min(capacity_ - filled_, longest_read)};
+    return decoder_.room_in(unfilled().first(std::min(unfilled().size(), longest_read)));
 }
 
 // Pages that were not written to take no memory, and realloc() does not copy large buffers. So a command takes as much
@@ -86,63 +86,39 @@ bool command_reader::exceeds(std::size_t n, std::size_t limits::*which) {
 }
 
 void command_reader::add(std::size_t count) noexcept {
-    filled_ += wide_ ? wide_->decode(count, buffer_.get() + filled_) : count;
+    filled_ += decoder_.to_utf8(unfilled(), count, false);
 }
 
-// Returns false if the first bytes have not all arrived.
-bool command_reader::read_start() {
-    if (started_) return true;
-    const std::string first{rest()};
-    if (first.size() < 4 && !ended_) return false;
-    started_ = true;
-    const auto [as, mark] = start_of(std::string_view{first}.substr(0, 4));
-    at_ = mark;
-    finish();
-    if (as == encoding::utf32)
-        wrong({}, "the input is UTF-32; convert it first, for example with iconv -f UTF-32 -t UTF-8");
-    if (as != encoding::utf16_little && as != encoding::utf16_big) return true;
-    wide_ = std::make_unique<utf16_input>(as == encoding::utf16_big);
-    filled_ = from_;
-    for (auto left = std::string_view{first}.substr(mark); !left.empty() && make_room();) {
-        const auto to = wide_->room();
-        const auto count = std::min(to.size(), left.size());
-        std::memcpy(to.data(), left.data(), count);
-        add(count);
-        left.remove_prefix(count);
-    }
-    return true;
+void command_reader::end_input() noexcept {
+    ended_ = true;
+    filled_ += decoder_.to_utf8(unfilled(), 0, true);
 }
 
-// In concatenated files, lines may begin with byte-order marks. Returns false if there may be an incomplete one.
+// The input may begin with a mark, and so may each part of concatenated files. Returns false if there may be an
+// incomplete one.
 bool command_reader::pass_marks() {
-    constexpr std::string_view mark = "\xef\xbb\xbf";
     if (at_ != from_) return true;
-    while (rest().starts_with(mark)) at_ += mark.size();
+    while (rest().starts_with(base::utf8_mark)) at_ += base::utf8_mark.size();
     finish();
-    return ended_ || rest().empty() || !mark.starts_with(rest());
-}
-
-bool command_reader::ends_in_a_character() const noexcept {
-    return wide_ && (wide_->broken() || (ended_ && wide_->has_rest()));
+    return ended_ || rest().empty() || !base::utf8_mark.starts_with(rest());
 }
 
 command_reader::status command_reader::next() {
     words_.clear();
-    if (!broken_ && !read_start()) return status::more;
     while (!broken_ && from_ != filled_) {
         if (!pass_marks()) return status::more;
         if (from_ == filled_) break;
         begin_ = end();
         const auto found = buffer_.get()[from_] == '*' ? read_array() : read_line();
         if (found == status::more && !broken_) {
-            if (ends_in_a_character()) break;
+            if (decoder_.has_flaw()) break;
             if (ended_) wrong(begin_, "the input ends within this command");
         }
         if (broken_) break;
         if (found == status::more || !words_.empty()) return found;
         // An empty line, or a comment.
     }
-    if (!broken_ && ends_in_a_character()) wrong(place(filled_), "this UTF-16 character is incomplete");
+    if (!broken_ && decoder_.has_flaw()) wrong(place(filled_), decoder_.flaw());
     if (broken_) return status::malformed;
     return ended_ ? status::end : status::more;
 }
@@ -192,6 +168,8 @@ std::optional<std::size_t> command_reader::read_number(char mark, std::size_t li
                                      .append(mark == '$' ? " (proto-max-bulk-len of the server)" : ""));
     }
     if (failure != std::errc{} || line_end == std::string_view::npos || last - end != 1 || *end != '\r') {
+        if (text.substr(0, std::min(line_end, longest_number)).find('\0') != std::string_view::npos)
+            return wrong(place(at_), std::string{"this line "} + base::has_zero_bytes);
         return wrong(place(at_), std::string{"expected a number and CR LF after '"} + mark + "'");
     }
     at_ += line_end + 1;
@@ -235,7 +213,12 @@ command_reader::status command_reader::read_line() {
         wrong(begin_, "this line is longer than " + std::to_string(limits_.command_bytes) + " bytes");
         return status::malformed;
     }
-    if (!line_end && (!ended_ || ends_in_a_character())) return status::more;
+    if (!line_end && (!ended_ || decoder_.has_flaw())) return status::more;
+    if (const auto zero = std::string_view{buffer_.get() + from_, at}.find('\0'); zero != std::string_view::npos) {
+        wrong(place(from_ + zero),
+              std::string{"this line "} + base::has_zero_bytes + R"(; in a value, write such a byte as "\x00")");
+        return status::malformed;
+    }
     const auto size = size_in_input(from_, at_ + line_end.value_or(0));  // before it is unquoted in place
     if (!line_end_.take_comment() && !split()) return status::malformed;
     if (line_end) ++line_;
@@ -270,7 +253,7 @@ void command_reader::finish() noexcept {
 }
 
 std::uint64_t command_reader::size_in_input(std::size_t from, std::size_t to) const noexcept {
-    return wide_ ? utf16_size({buffer_.get() + from, to - from}) : to - from;
+    return decoder_.size_in_input({buffer_.get() + from, to - from});
 }
 
 std::optional<std::size_t> command_reader::wrong(position at, std::string what) {
@@ -285,9 +268,10 @@ command_reader::position command_reader::place(std::size_t at) const {
     return {line_ + static_cast<std::uint64_t>(lines), done_ + size_in_input(from_, at)};
 }
 
-// While the line is unquoted in place, positions in UTF-16 are not known. The result is then the beginning of the line.
+// While the line is unquoted in place, positions in converted input are not known. The result is then the beginning of
+// the line.
 command_reader::position command_reader::in_line(const char* at) const {
-    return {line_, done_ + (wide_ ? 0 : static_cast<std::uint64_t>(at - buffer_.get()) - from_)};
+    return {line_, done_ + (decoder_.converts() ? 0 : static_cast<std::uint64_t>(at - buffer_.get()) - from_)};
 }
 
 }  // namespace valkeyxx::cli

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -16,8 +15,8 @@
 
 #include <valkeyxx/command.hpp>
 
+#include "cli/common/text_decoder.hpp"
 #include "cli/pipe/command_line.hpp"
-#include "cli/pipe/input_encoding.hpp"
 #include "cli/pipe/line_doubt.hpp"
 
 namespace valkeyxx::cli {
@@ -26,7 +25,7 @@ namespace valkeyxx::cli {
 /// outside of quotes, or the end of the input. The words of a line are separated by white space. Within "double
 /// quotes", \n \r \t \a \b and \xHH stand for one byte, and a backslash before any other character for that character.
 /// Within 'single quotes', only \' is an escape. A closing quote ends its word. Empty lines, lines that begin with '#',
-/// and byte-order marks are skipped. UTF-16 is converted to UTF-8.
+/// and byte-order marks are skipped. A line with a zero byte is malformed. The input passes a text_decoder first.
 class command_reader {
   public:
     /// Larger commands are not sent, since servers refuse them by default (proto-max-bulk-len,
@@ -62,7 +61,7 @@ class command_reader {
     /// `count` bytes were put into room().
     void add(std::size_t count) noexcept;
     /// The input is over.
-    void end_input() noexcept { ended_ = true; }
+    void end_input() noexcept;
 
     /// Reads the next command. Invalidates the previous words().
     status next();
@@ -82,7 +81,6 @@ class command_reader {
   private:
     bool make_room();
     bool exceeds(std::size_t n, std::size_t limits::*which);
-    bool read_start();
     bool pass_marks();
     status read_array();
     std::optional<std::size_t> read_number(char mark, std::size_t limits::*most, std::string_view of_what);
@@ -91,7 +89,7 @@ class command_reader {
     bool split();
     void finish() noexcept;
     std::optional<std::size_t> wrong(position at, std::string what);
-    [[nodiscard]] bool ends_in_a_character() const noexcept;
+    [[nodiscard]] std::span<char> unfilled() const noexcept { return {buffer_.get() + filled_, capacity_ - filled_}; }
     [[nodiscard]] position place(std::size_t at) const;
     [[nodiscard]] position in_line(const char* at) const;
     [[nodiscard]] std::uint64_t size_in_input(std::size_t from, std::size_t to) const noexcept;
@@ -107,10 +105,9 @@ class command_reader {
     std::uint64_t done_ = 0;  // bytes of the input before from_
     std::uint64_t line_ = 1;  // the line number at from_
     line_doubts doubts_{};
-    bool started_ = false;
     bool ended_ = false;
     bool broken_ = false;
-    std::unique_ptr<utf16_input> wide_{};  // only if the input is UTF-16
+    text_decoder decoder_{};
 
     line_end_search line_end_{};  // of the line at from_
     // Used only while an array is incomplete.

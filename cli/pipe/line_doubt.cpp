@@ -46,7 +46,6 @@ std::optional<line_doubt> doubt_about(std::string_view line) noexcept {
     signed char least = 1;
     for (const char c : line) least = std::min(least, static_cast<signed char>(c));
     if (least > 0) return std::nullopt;  // only ASCII, the usual case
-    if (line.find('\0') != std::string_view::npos) return line_doubt::zero_bytes;
     if (!base::is_utf8(line)) return line_doubt::code_page;
     return looks_delimited(line) ? std::optional{line_doubt::typographic} : std::nullopt;
 }
@@ -78,10 +77,6 @@ std::string sentence_of(line_doubt doubt, std::uint64_t line) {
             return where +
                    " is not UTF-8 and was sent unchanged; if it is text, convert the file first, for example with "
                    "iconv -f WINDOWS-1252 -t UTF-8";
-        case line_doubt::zero_bytes:
-            return where +
-                   " has zero bytes and was sent unchanged; if a part of the file is UTF-16, which PowerShell appends, "
-                   "convert that part first";
         case line_doubt::typographic:
             return where +
                    " has typographic quotes or spaces, which do not separate arguments; use \"straight quotes\" and "

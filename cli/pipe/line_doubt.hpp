@@ -10,7 +10,6 @@ namespace valkeyxx::cli {
 
 enum class line_doubt : std::uint8_t {
     code_page,    ///< not UTF-8: text in an old code page
-    zero_bytes,   ///< UTF-16 in the middle of other text
     typographic,  ///< quotes and spaces that look like those that separate words
     separators,   ///< all lines end with a comma, as before an empty cell, or all with a semicolon
 };

@@ -15,8 +15,8 @@ namespace valkeyxx {
 /// Where file_credentials() finds user and password; an aggregate.
 ///
 /// A file has one line, and at most 64 KiB. Line ends after it (LF, CRLF) and a UTF-8 byte-order mark before it are
-/// left out; blanks are kept. UTF-16 is refused. So is an empty file: it never makes the client connect without a
-/// password. The files should be local: the client waits while they are read.
+/// left out; blanks are kept. UTF-16 is refused, as is any file with a zero byte. So is an empty file: it never makes
+/// the client connect without a password. The files should be local: the client waits while they are read.
 ///
 /// Except on Windows, a file may be a pipe, which file_credentials() reads once. It waits up to 60 s for the end of the
 /// data, and fails if no program opens a named pipe for writing within the first second.

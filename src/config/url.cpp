@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/byte_order_mark.hpp"
 #include "config/url_hosts.hpp"
 #include "config/url_options.hpp"
 #include "config/url_parts.hpp"
@@ -165,7 +166,7 @@ result<std::vector<endpoint>> read_seeds(const urls::url_parts& parts, servers k
 }
 
 result<config> read_url(std::string_view url) {
-    if (url.find('\0') != std::string_view::npos) return urls::bad_url("the URL has zero bytes: is it in UTF-16?");
+    if (url.find('\0') != std::string_view::npos) return urls::bad_url(std::string{"the URL "} + base::has_zero_bytes);
     const auto parts = urls::split(url);
     if (!parts && urls::has_options_among_hosts(url)) return urls::read_hosts(url, default_port).error();
     if (!parts && urls::may_be_socket(url)) return urls::bad_url("a Unix socket is written unix:///run/valkey.sock");

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/byte_order_mark.hpp"
 #include "base/hex.hpp"
 
 namespace valkeyxx::urls {
@@ -12,10 +13,9 @@ namespace {
 
 using namespace std::string_view_literals;
 
-// Includes, in UTF-8, what editors, chats and web pages insert: no-break space, zero-width space, byte-order mark. The
-// byte-order marks of UTF-16 are left when a shell has dropped the zero bytes.
-constexpr std::array surroundings{" "sv,        "\t"sv,           "\r"sv,           "\n"sv,       "\v"sv,      "\f"sv,
-                                  "\xC2\xA0"sv, "\xE2\x80\x8B"sv, "\xEF\xBB\xBF"sv, "\xFF\xFE"sv, "\xFE\xFF"sv};
+// Includes, in UTF-8, what editors, chats and web pages insert: no-break space, zero-width space, byte-order mark.
+constexpr std::array surroundings{" "sv,  "\t"sv,       "\r"sv,           "\n"sv,         "\v"sv,
+                                  "\f"sv, "\xC2\xA0"sv, "\xE2\x80\x8B"sv, base::utf8_mark};
 
 // No URL begins with one of these. Chats, web pages and word processors insert the last three.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 7> quotes{{{"\"", "\""},
@@ -43,9 +43,14 @@ bool is_hexadecimal(char c) {
 std::string_view trimmed(std::string_view text) {
     for (bool found = true; found;) {
         found = false;
-        for (const auto mark : surroundings) {
+        const auto remove = [&](std::string_view mark) {
             for (; text.starts_with(mark); found = true) text.remove_prefix(mark.size());
             for (; text.ends_with(mark); found = true) text.remove_suffix(mark.size());
+        };
+        for (const auto mark : surroundings) remove(mark);
+        // Such a mark is left when a shell has dropped the zero bytes of a file.
+        for (const auto& mark : base::wide_marks) {
+            if (mark.bytes.find('\0') == std::string_view::npos) remove(mark.bytes);
         }
     }
     return text;

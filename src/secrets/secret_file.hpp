@@ -9,8 +9,8 @@
 
 namespace valkeyxx::secrets {
 
-/// The one line of the file, without a byte-order mark and line ends. The error (`invalid_argument`) names the option
-/// and the path, and shows nothing of the contents.
+/// The one line of the file: see base::secret_in(). The error (`invalid_argument`) names the option and the path, and
+/// shows nothing of the contents.
 result<std::string> read_secret(const std::string& option, const std::string& path, io::reading when);
 
 }  // namespace valkeyxx::secrets

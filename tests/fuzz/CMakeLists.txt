@@ -2,7 +2,7 @@
 file(GLOB fuzz_targets CONFIGURE_DEPENDS targets/*_fuzz.cpp)
 
 set(fuzz_support reply_notation.cpp)
-foreach(part options/duration pipe/command_line pipe/command_reader pipe/command_role pipe/input_encoding
+foreach(part common/text_decoder options/duration pipe/command_line pipe/command_reader pipe/command_role
         pipe/line_doubt)
   list(APPEND fuzz_support ${PROJECT_SOURCE_DIR}/cli/${part}.cpp)
 endforeach()

@@ -1,5 +1,7 @@
 #include "io/tls/pem.hpp"
 
+#include "base/byte_order_mark.hpp"
+
 namespace valkeyxx::io {
 namespace {
 
@@ -21,7 +23,7 @@ std::string why_not_first_line(std::string_view text, std::size_t begin) {
 
 std::string why_not_pem(std::string_view text, std::string_view wanted) {
     if (text.empty()) return "it is empty";
-    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) return "it is in UTF-16; save it as plain text";
+    if (auto why = base::refusal_of_wide_text(text); !why.empty()) return why;
     const auto begin = text.find("-----BEGIN ");
     if (begin == std::string_view::npos) {
         if (text.starts_with("LS0tLS1")) return "it is PEM in Base64, as in a Kubernetes secret; base64 -d decodes it";
@@ -30,7 +32,8 @@ std::string why_not_pem(std::string_view text, std::string_view wanted) {
                    ? "it is in DER, not in PEM; openssl x509, pkey or pkcs12 (for .p12 and .pfx) convert it"
                    : "it is not in PEM, where a line begins with -----BEGIN";
     }
-    if (text.starts_with("\xEF\xBB\xBF-")) return "there is a byte-order mark before -----BEGIN; save it without one";
+    if (text.starts_with(base::utf8_mark) && begin == base::utf8_mark.size())
+        return "there is a byte-order mark before -----BEGIN; save it without one";
     if (text.find("\\n", begin) != std::string_view::npos)
         return "its line ends are written as \\n; it needs real ones";
     const auto found = text.find(std::string{wanted} + "-----", begin);

@@ -62,7 +62,7 @@ TEST_F(key_files, that_never_end_or_never_begin_are_refused) {
     EXPECT_THAT(shell(with_key + "<(true) PING").err, HasSubstr("it is empty"));
     EXPECT_THAT(shell("truncate -s 100G $FOLDER/huge; vk exec --cacert $FOLDER/huge PING").err,
                 HasSubstr("it is larger than 16 MiB"));
-    EXPECT_THAT(shell("vk exec --cacert $CA --password-file /dev/zero PING").err, HasSubstr("longer than 64 KiB"));
+    EXPECT_THAT(shell("vk exec --cacert $CA --password-file /dev/zero PING").err, HasSubstr("has zero bytes"));
 }
 
 TEST_F(key_files, given_as_text_in_place_of_a_path_are_not_shown) {

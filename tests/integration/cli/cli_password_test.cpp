@@ -10,6 +10,7 @@
 #include <string>
 
 #include "integration/fixtures/processes/cli_program.hpp"
+#include "support/saved_text.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
 #include "testing/system/socket.hpp"
@@ -49,6 +50,15 @@ TEST(cli_password, is_the_first_line_of_a_file) {
     }
 }
 
+TEST(cli_password, is_converted_by_the_mark_of_its_file) {
+    const temp_dir folder;
+    const auto file = folder.file("password");
+    for (const bool big_endian : {false, true}) {
+        std::ofstream{file} << in_units_of(2, big_endian, "\ufeffopen sesame\r\nand what it is for\r\n") << "?";
+        EXPECT_EQ(count_keys({"--url", url(), "--password-file", file}), success("0\n")) << big_endian;
+    }
+}
+
 TEST(cli_password, that_is_not_in_its_file_is_missed_by_the_files_name) {
     const temp_dir folder;
     const auto why = [&](const std::string& name) { return count_keys({"--url", url(), "--password-file", name}).err; };
@@ -56,11 +66,14 @@ TEST(cli_password, that_is_not_in_its_file_is_missed_by_the_files_name) {
     EXPECT_EQ(why(file), "valkeyxx: the password file " + file + " cannot be read: No such file or directory\n");
     EXPECT_EQ(why(folder.path()), "valkeyxx: the password file " + folder.path() + " cannot be read: Is a directory\n");
     std::ofstream{file} << "\n";
-    EXPECT_EQ(why(file), "valkeyxx: the first line of the password file " + file + " is empty\n");
-    for (const std::string& text : {"\xFF\xFEo"s, "o\0p\0"s}) {
-        std::ofstream{file} << text;
-        EXPECT_EQ(why(file), "valkeyxx: the password file " + file + " is in UTF-16; save it as plain text\n");
-    }
+    EXPECT_EQ(why(file), "valkeyxx: the first line of the password file " + file + " cannot be used: it is empty\n");
+    std::ofstream{file} << "o\0p\0"s;
+    EXPECT_EQ(why(file), "valkeyxx: " + file +
+                             ": line 1, byte 1: the text has zero bytes; if it is in UTF-16, save it as UTF-8\n");
+    std::ofstream{file} << "\xFF\xFEo";
+    EXPECT_TRUE(why(file).starts_with("valkeyxx: " + file + ": line 1, byte 2: the input ends within a character"));
+    std::ofstream{file} << std::string(200'000, 'x');
+    EXPECT_TRUE(why(file).ends_with(" is longer than 64 KiB; is it the right file?\n"));
 }
 
 TEST(cli_password, on_the_command_line_is_warned_of) {

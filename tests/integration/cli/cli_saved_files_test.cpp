@@ -82,13 +82,15 @@ TEST(cli_saved_files, of_commands) {
     ways.push_back({"semicolons", replaced(replaced(sample, "\"", ""), "\n", ";\n")});
     ways.push_back({"more appended in UTF-16", sample + in_units_of(2, false, "SET a 1\r\n")});
     expect_no_silent_difference(sample, ways,
-                                {{"UTF-32", "the input is UTF-32"},
+                                {{"UTF-16LE,", "has zero bytes"},
+                                 {"UTF-16BE,", "has zero bytes"},
+                                 {"UTF-32LE,", "has zero bytes"},
                                  {"Latin-1", "is not UTF-8 and was sent unchanged"},
                                  {"commas", "line 2 begins with \"SET,user:1,Ada,Lovelace\", which is not a command"},
                                  {"typographic", "line 3 has typographic quotes"},
                                  {"no-break", "line 2 has typographic quotes or spaces"},
                                  {"semicolons", "from line 2 on, all lines end with a comma or semicolon"},
-                                 {"appended", "line 13 has zero bytes"}});
+                                 {"appended", "line 13, byte 148: this line has zero bytes"}});
 }
 
 std::string array(const std::vector<std::string>& words) {
@@ -104,7 +106,9 @@ TEST(cli_saved_files, of_a_server) {
     auto ways = saved_again(sample);
     ways.push_back({"commands in small letters", with_small_names(sample)});
     expect_no_silent_difference(sample, ways,
-                                {{"UTF-32", "the input is UTF-32"},
+                                {{"UTF-16LE,", "has zero bytes"},
+                                 {"UTF-16BE,", "has zero bytes"},
+                                 {"UTF-32LE,", "has zero bytes"},
                                  {", LF", "the line ends of this file were changed"},
                                  {", CR CR LF", "the line ends of this file were changed"},
                                  {"Latin-1, CR LF", "the file may have been edited or converted as text"},
@@ -112,6 +116,33 @@ TEST(cli_saved_files, of_a_server) {
                                  {", CR", "the line ends of this file were changed"},
                                  {"ends of lines", "expected a number and CR LF after '*'"},
                                  {"no end", "the input ends within this command"}});
+}
+
+TEST(cli_saved_files, of_a_script) {
+    const temp_dir folder;
+    const auto file = folder.file("script.lua");
+    const auto run = [&file](const std::string& bytes) {
+        std::ofstream{file, std::ios::binary} << bytes;
+        return cli({"--url", url_of(server().port()), "--eval", file});
+    };
+    const std::string script = "-- a city\r\nreturn 'Z\u00fcrich'\r\n";
+    EXPECT_EQ(run("\ufeff" + script), success("Z\u00fcrich\n"));
+    const auto wide = in_units_of(2, false, "\ufeff" + script);
+    EXPECT_EQ(run(wide), success("Z\u00fcrich\n"));
+    EXPECT_EQ(run(in_units_of(2, true, "\ufeff" + script)), success("Z\u00fcrich\n"));
+    EXPECT_EQ(
+        run(wide.substr(2)).err,
+        "valkeyxx: " + file + ": line 1, byte 1: the text has zero bytes; if it is in UTF-16, save it as UTF-8\n");
+    const auto cut_off = run(wide.substr(0, 27));
+    EXPECT_EQ(cut_off.exit_code, 1);
+    EXPECT_NE(cut_off.err.find("line 2, byte 26: the input ends within a character"), std::string::npos) << cut_off;
+}
+
+TEST(cli_saved_files, of_a_value_stay_bytes) {
+    const auto done = run_program(
+        {"sh", "-c", R"(printf '\377\376a\000' | "$0" --url "$1" -x SET wide)", VALKEYXX_CLI, url_of(server().port())});
+    EXPECT_EQ(done, success("OK\n"));
+    EXPECT_EQ(server().admin()({"GET", "wide"}), (std::string{"\xff\xfe\x61\0", 4}));
 }
 
 }  // namespace

@@ -84,9 +84,7 @@ TEST_F(credential_files, line_ends_and_a_byte_order_mark_are_left_out) {
 }
 
 TEST_F(credential_files, all_other_bytes_belong_to_the_password) {
-    for (const std::string& password :
-         {std::string{" hush\t "}, std::string{"a\0\xFF", 3}, std::string{"ab\0c", 4}, std::string{"hush\0", 5},
-          std::string{"two\0zero\0bytes", 14}, std::string(10'000, 't')}) {
+    for (const std::string& password : {std::string{" hush\t "}, std::string{"a\x01\xFF"}, std::string(10'000, 't')}) {
         allow("ada", password);
         client c{reading({.password_file = write("p", password + "\n"), .username = "ada"})};
         EXPECT_EQ(c.execute(acl_whoami()), "ada");
@@ -130,6 +128,7 @@ TEST_F(credential_files, that_cannot_be_used_are_named_with_the_reason) {
         {write("blank", "\xEF\xBB\xBF\r\n"), "it is empty"},
         {write("lines", "hush\nhush\n"), "it has several lines"},
         {write("utf16", "\xFF\xFEhush"), "it is in UTF-16"},
+        {write("zero", std::string{"hush\0", 5}), "it has zero bytes"},
         {write("huge", "hush" + std::string(64 * 1024 - 3, 'x')), "it is larger than 64 KiB"}};
     const std::string good = write("good", "hush");
     for (const auto& [path, why] : all) {
@@ -146,8 +145,8 @@ TEST_F(credential_files, in_utf16_are_refused_without_a_byte_order_mark_too) {
         for (const bool big_endian : {false, true}) {
             for (const char* appended : {"", "\n"}) {
                 const std::string path = write("wide", in_units_of(2, big_endian, text) + appended);
-                expect_refused("it is in UTF-16", {.password_file = path});
-                expect_refused("it is in UTF-16", {.password_file = good, .username_file = path});
+                expect_refused("if it is in UTF-16, save it as UTF-8", {.password_file = path});
+                expect_refused("if it is in UTF-16, save it as UTF-8", {.password_file = good, .username_file = path});
             }
         }
     }

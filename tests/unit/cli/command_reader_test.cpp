@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/pipe/command_reader.hpp"
+#include "support/saved_text.hpp"
 
 namespace valkeyxx::testing::command_reader_test {
 
@@ -105,7 +106,7 @@ TEST(command_reader, reads_lines_as_valkey_cli_does) {
     EXPECT_EQ(found.begins, (std::vector<std::uint64_t>{0, 15, 54, 68}));
     EXPECT_EQ(found.lines, (std::vector<std::uint64_t>{1, 4, 5, 6}));
     EXPECT_EQ(found.flaw, "");
-    EXPECT_EQ(read("GET \0x\x80\n"s).commands, (std::vector<command_words>{{"GET", "\0x\x80"s}}));
+    EXPECT_EQ(read("GET \x01x\x80\n").commands, (std::vector<command_words>{{"GET", "\x01x\x80"}}));
     EXPECT_EQ(read("").commands.size(), 0U);
     EXPECT_EQ(read("\r\n\n").end, 3U);
 }
@@ -300,31 +301,66 @@ TEST(command_reader, passes_byte_order_marks) {
     EXPECT_EQ(read("SET a " + mark + "\n").commands, (std::vector<command_words>{{"SET", "a", mark}}));
 }
 
-TEST(command_reader, reads_utf16) {
-    const std::vector<command_words> expected{{"SET", "a", "\xc3\xa9\xe2\x82\xac\xf0\x9f\x98\x80"}, {"GET", "a"}};
+TEST(command_reader, converts_text_by_its_mark) {
+    const std::vector<command_words> expected{{"SET", "a", "\u00e9\u20ac\U0001f600"}, {"GET", "a"}};
     for (const bool big_endian : {false, true}) {
-        for (const bool mark : {false, true}) {
-            const auto input = utf16(u"SET a \"\u00e9\u20ac\U0001f600\"\r\nGET a\r\n", big_endian, mark);
-            const auto found = read_anyhow(input);
-            EXPECT_EQ(found.commands, expected);
-            EXPECT_EQ(found.lines, (std::vector<std::uint64_t>{1, 2}));
-            EXPECT_EQ(found.begins.back(), input.size() - 14) << "in bytes of the input";
-            EXPECT_EQ(found.end, input.size());
-        }
+        const auto input = utf16(u"SET a \"\u00e9\u20ac\U0001f600\"\r\nGET a\r\n", big_endian, true);
+        const auto found = read_anyhow(input);
+        EXPECT_EQ(found.commands, expected);
+        EXPECT_EQ(found.lines, (std::vector<std::uint64_t>{1, 2}));
+        EXPECT_EQ(found.begins.back(), input.size() - 14) << "in bytes of the input";
+        EXPECT_EQ(found.end, input.size());
+
+        const auto utf32 = in_units_of(4, big_endian, "\ufeffSET a \u00e9\u20ac\nGET a\n");
+        EXPECT_EQ(read_anyhow(utf32).commands,
+                  (std::vector<command_words>{{"SET", "a", "\u00e9\u20ac"}, {"GET", "a"}}));
+        EXPECT_EQ(read(utf32).end, utf32.size());
+        EXPECT_EQ(read_anyhow(utf16(u"", big_endian, true)).end, 2U);
     }
     std::u16string many;
     for (int i = 0; i < 50'000; ++i) many += u"SET \u20ac\u20ac 1\n";
     EXPECT_EQ(read(utf16(many, false, true), 100'000, 100'000).commands.size(), 50'000U);
+    const std::u16string growing(100'000, u'\u20ac');
+    EXPECT_EQ(read(utf16(growing, true, true), 200'002, 200'002).commands.at(0).at(0).size(), 300'000U);
+}
+
+TEST(command_reader, returns_a_converted_command_before_the_input_ends) {
+    command_reader reader;
+    const auto bytes = utf16(u"PING\n", false, true);
+    std::string_view input = bytes;
+    feed(reader, input, input.size());
+    EXPECT_EQ(reader.next(), status::command);
+    EXPECT_EQ(reader.next(), status::more);
+}
+
+TEST(command_reader, keeps_bytes_that_only_begin_like_a_mark) {
+    EXPECT_EQ(read_anyhow("\xff").commands, (std::vector<command_words>{{"\xff"}}));
+    EXPECT_EQ(read_anyhow("\xfe a\n").commands, (std::vector<command_words>{{"\xfe", "a"}}));
+    const command_words binary{"SET", "\xff\xfe", "a\0b\0"s};
+    EXPECT_EQ(read_anyhow(resp(binary)).commands, std::vector<command_words>{binary});
 }
 
 TEST(command_reader, says_where_an_encoding_is_wrong) {
     const auto half = utf16(u"SET a 1\nSET b 2\n", false, true);
-    EXPECT_EQ(flaw_of(half.substr(0, half.size() - 1)), "line 2, byte 32: this UTF-16 character is incomplete");
-    std::u16string lone = u"PING\nSET a ";
-    lone += char16_t{0xd83d};
-    EXPECT_EQ(flaw_of(utf16(lone + u"x\n", true, true)), "line 2, byte 24: this UTF-16 character is incomplete");
-    EXPECT_EQ(flaw_of("\xff\xfe\0\0P\0\0\0"s),
-              "line 1, byte 0: the input is UTF-32; convert it first, for example with iconv -f UTF-32 -t UTF-8");
+    EXPECT_EQ(flaw_of(half.substr(0, half.size() - 1)),
+              "line 2, byte 32: the input ends within a character of UTF-16LE; get a complete copy, or remove what was "
+              "appended in another encoding");
+    for (const char16_t half_of_a_pair : {char16_t{0xd83d}, char16_t{0xde00}}) {
+        const auto input = utf16(u"PING\nSET a "s + half_of_a_pair + u"x\n", true, true);
+        EXPECT_EQ(flaw_of(input),
+                  "line 2, byte 24: this is no character of UTF-16BE, which the byte-order mark announces; correct it, "
+                  "or save the file as UTF-8");
+        EXPECT_EQ(read_anyhow(input).commands, (std::vector<command_words>{{"PING"}}));
+    }
+}
+
+TEST(command_reader, refuses_zero_bytes_outside_of_the_words_of_an_array) {
+    const std::string zeros = ": this line has zero bytes; if it is in UTF-16, save it as UTF-8";
+    const std::string in_line = zeros + R"(; in a value, write such a byte as "\x00")";
+    EXPECT_EQ(flaw_of(utf16(u"SET a 1\r\n", false, false)), "line 1, byte 1" + in_line);
+    EXPECT_EQ(flaw_of(utf16(u"# a\nSET a 1\n", true, false)), "line 1, byte 0" + in_line);
+    EXPECT_EQ(flaw_of("SET a 1\n" + utf16(u"SET b 2\r\n", false, false)), "line 2, byte 9" + in_line);
+    EXPECT_EQ(flaw_of(utf16(u"*1\r\n$4\r\nPING\r\n", false, false)), "line 1, byte 0" + zeros);
 }
 
 using doubts = std::map<cli::line_doubt, std::uint64_t>;
@@ -370,12 +406,6 @@ TEST(command_reader, notices_separators_at_the_ends_of_all_lines) {
         EXPECT_EQ(doubts_about(text), doubts{}) << text;
     }
     EXPECT_EQ(doubts_about("SET a 1,\n" + resp({"SET", "b", "2"}) + "SET c 3,\n"), doubts{});
-}
-
-TEST(command_reader, notices_a_part_in_utf16) {
-    EXPECT_EQ(doubts_about("SET a 1\n" + utf16(u"SET b 2\r\n", false, false)),
-              (doubts{{cli::line_doubt::zero_bytes, 2}}));
-    EXPECT_EQ(doubts_about(resp({"SET", "a", "\0"s})), doubts{});
 }
 
 TEST(command_reader, takes_lines_out_of_the_cells_of_a_spreadsheet) {

@@ -51,7 +51,7 @@ TEST(saved_urls, mean_the_same_or_are_refused_by_the_cause) {
         refused.clear();
         const auto found = read(bytes, refused);
         if (how.starts_with("UTF-16") || how.starts_with("UTF-32")) {
-            EXPECT_EQ(refused, "the URL has zero bytes: is it in UTF-16?") << how;
+            EXPECT_EQ(refused, "the URL has zero bytes; if it is in UTF-16, save it as UTF-8") << how;
         } else if (how.ends_with(", CR")) {
             EXPECT_EQ(refused, "there are several URLs; list all hosts in one URL: valkey://host:port,host:port")
                 << how;

@@ -362,7 +362,8 @@ TEST(url, tls) {
 TEST(url, schemes) {
     EXPECT_EQ(refusal(""), "a URL looks like valkey://host:port; this one has no scheme");
     EXPECT_EQ(refusal("10.0.0.1:7000"), "a URL looks like valkey://host:port; this one has no scheme");
-    EXPECT_EQ(refusal(std::string("\xFF\xFEv\0a\0l\0", 8)), "the URL has zero bytes: is it in UTF-16?");
+    EXPECT_EQ(refusal(std::string("\xFF\xFEv\0a\0l\0", 8)),
+              "the URL has zero bytes; if it is in UTF-16, save it as UTF-8");
     EXPECT_EQ(refusal("valkey:10.0.0.1"), "a URL looks like valkey://host:port; this one has no scheme");
     for (const auto* url : {"http://h", "://h", "S3cret://h"}) {
         EXPECT_EQ(refusal(url),

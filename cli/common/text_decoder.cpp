@@ -1,0 +1,79 @@
+#include "cli/common/text_decoder.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cerrno>
+#include <cstring>
+
+namespace valkeyxx::cli {
+
+std::span<char> text_decoder::room_in(std::span<char> buffer) const noexcept {
+    return state_ == state::unchanged ? buffer : buffer.first(waiting_.size() - waiting_size_);
+}
+
+std::size_t text_decoder::to_utf8(std::span<char> buffer, std::size_t count, bool is_last) noexcept {
+    if (state_ == state::unchanged) return count;
+    if (has_flaw()) return 0;
+    std::copy_n(buffer.data(), count, waiting_.data() + waiting_size_);
+    waiting_size_ += count;
+    if (state_ == state::before_mark) {
+        const std::string_view first{waiting_.data(), waiting_size_};
+        if (!is_last && base::may_become_wide_mark(first)) return 0;
+        begin(first);
+        if (has_flaw()) return 0;
+        if (state_ == state::unchanged) return first.empty() ? 0 : first.copy(buffer.data(), first.size());
+    }
+
+    char* from = waiting_.data();
+    char* to = buffer.data();
+    std::size_t room = buffer.size();
+    const bool has_stopped = ::iconv(converter_.get(), &from, &waiting_size_, &to, &room) == SIZE_MAX;
+    if (has_stopped && errno != EINVAL) {  // which stands for an incomplete character
+        state_ = state::invalid;
+        waiting_size_ = 0;
+    } else if (has_stopped && is_last) {
+        state_ = state::cut_off;
+    }
+    std::memmove(waiting_.data(), from, waiting_size_);
+    return buffer.size() - room;
+}
+
+void text_decoder::begin(std::string_view first) noexcept {
+    mark_ = base::wide_mark_of(first);
+    if (mark_ == nullptr) {
+        state_ = state::unchanged;
+        return;
+    }
+    iconv_t made = ::iconv_open("UTF-8", mark_->encoding);
+    if (std::bit_cast<std::intptr_t>(made) == -1) {
+        state_ = state::unsupported;
+        waiting_size_ = 0;
+        return;
+    }
+    converter_.reset(made);
+    state_ = state::converting;
+}
+
+std::uint64_t text_decoder::size_in_input(std::string_view utf8) const noexcept {
+    if (!converts()) return utf8.size();
+    // A character is as long as the mark. But one of four bytes in UTF-8 has four in all encodings.
+    std::uint64_t size = 0;
+    for (const char c : utf8) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (byte < 0x80 || byte >= 0xc0) size += byte >= 0xf0 ? 4 : mark_->bytes.size();
+    }
+    return size;
+}
+
+std::string text_decoder::flaw() const {
+    const std::string encoding = mark_->encoding;
+    if (state_ == state::unsupported) return "this system cannot convert " + encoding + "; save the file as UTF-8";
+    if (state_ == state::cut_off) {
+        return "the input ends within a character of " + encoding +
+               "; get a complete copy, or remove what was appended in another encoding";
+    }
+    return "this is no character of " + encoding +
+           ", which the byte-order mark announces; correct it, or save the file as UTF-8";
+}
+
+}  // namespace valkeyxx::cli
