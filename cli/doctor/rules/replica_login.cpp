@@ -9,9 +9,10 @@ namespace valkeyxx::cli::health {
 
 namespace {
 
-// As ACL LIST writes it.
-std::string password_rule(const std::string& password) {
-    return "#" + sha256_text(password);
+// ACL LIST has the digests of passwords. False if there is no way to compare.
+bool refuses_password(const std::set<std::string>& rules, const std::string& password) {
+    const auto digest = sha256_text(password);
+    return digest ? !rules.contains("#" + *digest) : password.empty();
 }
 
 // The order of the rules is not known here, so this is true only if it does not matter.
@@ -37,7 +38,7 @@ std::string login_problem(const fields& settings, const examined_node& primary) 
     const auto& rules = user->second;
     if (rules.contains("nopass")) {
         if (!password.empty() && !names_user) return "has masterauth, but " + primary.name() + " has no password";
-    } else if (!rules.contains(password_rule(password))) {
+    } else if (refuses_password(rules, password)) {
         return (password.empty() ? "has no masterauth for the password of "
                                  : "its masterauth is not the password of ") +
                primary.name();

@@ -8,6 +8,7 @@
 #include "cli/doctor/rules/promotion.hpp"
 #include "cli/doctor/rules/replica_login.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/rules/sha256.hpp"
 #include "cli/doctor/rules/step.hpp"
 #include "cli/output/amounts.hpp"
 
@@ -74,6 +75,8 @@ void check_link(const examined_node& primary, const examined_node& replica, diag
 
 void check_login(const member& of, const member& at, const std::string& when, diagnosis& found) {
     if (of.node == nullptr || at.node == nullptr) return;
+    if (const auto password = of.node->settings.text("masterauth"); !password.empty() && !sha256_text(password))
+        found.not_checked("masterauth", of.name(), "comparing passwords needs a program that is built with TLS");
     if (const auto problem = login_problem(of.node->settings, *at.node); !problem.empty()) {
         found.add(finding_kind::replication_login, severity::warning, of.name(), problem + when);
     }

@@ -1,79 +1,18 @@
-// SHA-256 of FIPS 180-4, with the names that it uses.
 #include "cli/doctor/rules/sha256.hpp"
 
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+
 #include <array>
-#include <bit>
-#include <cstddef>
-#include <cstdint>
+
+#include "base/hex.hpp"
 
 namespace valkeyxx::cli::health {
 
-namespace sha256 {
-namespace {
-
-using state = std::array<std::uint32_t, 8>;
-
-constexpr std::size_t block_size = 64;
-constexpr state first_state{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
-                            0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
-constexpr std::array<std::uint32_t, 64> round_constants{
-    0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4, 0xab1c5ed5,
-    0xd807aa98, 0x12835b01, 0x243185be, 0x550c7dc3, 0x72be5d74, 0x80deb1fe, 0x9bdc06a7, 0xc19bf174,
-    0xe49b69c1, 0xefbe4786, 0x0fc19dc6, 0x240ca1cc, 0x2de92c6f, 0x4a7484aa, 0x5cb0a9dc, 0x76f988da,
-    0x983e5152, 0xa831c66d, 0xb00327c8, 0xbf597fc7, 0xc6e00bf3, 0xd5a79147, 0x06ca6351, 0x14292967,
-    0x27b70a85, 0x2e1b2138, 0x4d2c6dfc, 0x53380d13, 0x650a7354, 0x766a0abb, 0x81c2c92e, 0x92722c85,
-    0xa2bfe8a1, 0xa81a664b, 0xc24b8b70, 0xc76c51a3, 0xd192e819, 0xd6990624, 0xf40e3585, 0x106aa070,
-    0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
-    0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2};
-
-std::array<std::uint32_t, 64> schedule_of(std::string_view block) {
-    std::array<std::uint32_t, 64> w{};
-    for (std::size_t i = 0; i < block_size; ++i) w[i / 4] = (w[i / 4] << 8U) | static_cast<unsigned char>(block[i]);
-    for (std::size_t t = 16; t < w.size(); ++t) {
-        const auto s0 = std::rotr(w[t - 15], 7) ^ std::rotr(w[t - 15], 18) ^ (w[t - 15] >> 3U);
-        const auto s1 = std::rotr(w[t - 2], 17) ^ std::rotr(w[t - 2], 19) ^ (w[t - 2] >> 10U);
-        w[t] = w[t - 16] + s0 + w[t - 7] + s1;
-    }
-    return w;
-}
-
-void add_block(state& hash, std::string_view block) {
-    const auto w = schedule_of(block);
-    state now = hash;
-    for (std::size_t t = 0; t < w.size(); ++t) {
-        const auto [a, b, c, d, e, f, g, h] = now;
-        const auto t1 = h + (std::rotr(e, 6) ^ std::rotr(e, 11) ^ std::rotr(e, 25)) + ((e & f) ^ (~e & g)) +
-                        round_constants[t] + w[t];
-        const auto t2 = (std::rotr(a, 2) ^ std::rotr(a, 13) ^ std::rotr(a, 22)) + ((a & b) ^ (a & c) ^ (b & c));
-        now = {t1 + t2, a, b, c, d + t1, e, f, g};
-    }
-    for (std::size_t i = 0; i < hash.size(); ++i) hash[i] += now[i];
-}
-
-std::string padded(std::string_view data) {
-    std::string all{data};
-    all += '\x80';
-    while (all.size() % block_size != block_size - 8) all += '\0';
-    const std::uint64_t bits = std::uint64_t{data.size()} * 8;
-    for (int shift = 56; shift >= 0; shift -= 8) all += static_cast<char>(bits >> shift);
-    return all;
-}
-
-}  // namespace
-}  // namespace sha256
-
-std::string sha256_text(std::string_view data) {
-    const std::string all = sha256::padded(data);
-    sha256::state hash = sha256::first_state;
-    for (std::size_t at = 0; at < all.size(); at += sha256::block_size) {
-        sha256::add_block(hash, std::string_view{all}.substr(at, sha256::block_size));
-    }
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    for (const std::uint32_t word : hash) {
-        for (int shift = 28; shift >= 0; shift -= 4) text += digits[(word >> shift) & 15U];
-    }
-    return text;
+std::optional<std::string> sha256_text(std::string_view data) {
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+    if (EVP_Digest(data.data(), data.size(), digest.data(), nullptr, EVP_sha256(), nullptr) != 1) return std::nullopt;
+    return base::hex_of_all(digest);
 }
 
 }  // namespace valkeyxx::cli::health

@@ -1,12 +1,13 @@
-// The digest by which servers list passwords. It is computed here, since a build may have no OpenSSL.
+// The digest by which servers list passwords.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace valkeyxx::cli::health {
 
-/// SHA-256, as 64 hexadecimal digits in lower case.
-std::string sha256_text(std::string_view data);
+/// SHA-256, as 64 hexadecimal digits in lower case; nullopt without OpenSSL.
+std::optional<std::string> sha256_text(std::string_view data);
 
 }  // namespace valkeyxx::cli::health
