@@ -38,11 +38,21 @@ struct server_name {
     bool is_exact = false;  ///< by -h, -p, -s or CONNECT. A URL also stands for the deployment
 };
 
-enum class standing : std::uint8_t { primary, replica, without_slots, unknown };
+enum class standing : std::uint8_t {
+    primary,
+    replica,
+    without_slots,
+    unidentified,  ///< a primary of a cluster that may have no slots: it is not listed, and refuses CLUSTER MYID
+    unknown,
+};
+
+inline bool may_lack_slots(standing is) {
+    return is == standing::without_slots || is == standing::unidentified;
+}
 
 /// Whether a destructive command has to stay at such a node.
 inline bool keeps_destructive(const server_name& name, standing is) {
-    return is == standing::without_slots || (is != standing::primary && name.is_exact);
+    return may_lack_slots(is) || (is != standing::primary && name.is_exact);
 }
 
 }  // namespace valkeyxx::cli

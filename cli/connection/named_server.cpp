@@ -5,7 +5,6 @@
 #include "base/same_word.hpp"
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/node_choice.hpp"
-#include "cli/connection/own_standing.hpp"
 
 namespace valkeyxx::cli {
 
@@ -55,7 +54,7 @@ bool named_server::keeps(std::span<const std::string_view> words) {
 }
 
 bool named_server::keeps_settings() {
-    return is_alone() || (settings_.cluster && role() == standing::without_slots);
+    return is_alone() || (settings_.cluster && may_lack_slots(role()));
 }
 
 bool named_server::also_needs(std::span<const std::string_view> words) {
@@ -101,7 +100,7 @@ standing named_server::ask_role() try {
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
     if (!settings_.cluster) return hello ? standing::primary : ask_role_without_hello(link(), limit);
     if (!node) return standing::unknown;
-    if (node->id.empty()) return ask_own_standing(link(), settings_, limit);
+    if (node->id.empty()) return node->is_busy ? standing::unknown : standing::unidentified;
     return node->listed ? standing::replica : standing::without_slots;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used
     return standing::unknown;
@@ -109,6 +108,14 @@ standing named_server::ask_role() try {
 
 // The usual connection is preferred: after a change of the password or port, only it still works.
 result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c) {
+    // With slots it would be for the whole cluster, and without them for this node. Either guess could do harm.
+    if (role_ == standing::unidentified && scope_of(words) == command_scope::deployment &&
+        !sets_own_setting(words, name_.is_exact)) {
+        return error{errc::invalid_argument,
+                     encoded_command{words}.name() + " was not sent: " + name_.address.text() +
+                         " does not tell if it has slots; give the user the right +cluster|myid, name the node as its "
+                         "cluster lists it, or use exec with --node, --all-primaries or --all-nodes"};
+    }
     if (settings_.cluster || was_left()) return link().run(c);
     // With a target, it would not wait for a server that is starting. Of the commands about itself, a server redirects
     // only CLUSTER FLUSHSLOT.

@@ -38,7 +38,7 @@ class named_server {
     /// The client of the other commands has followed a redirect to the primary.
     bool was_left() { return !settings_.cluster && has_left(usual_(), name_.address); }
     node_link& link();
-    /// Runs a command there or nowhere.
+    /// Runs a command that keeps() or also_needs() has chosen there, or nowhere.
     result<value> run(std::span<const std::string_view> words, const command<value>& c);
     [[nodiscard]] const server_name& name() const { return name_; }
 

@@ -194,44 +194,40 @@ TEST(cli_scope, a_user_is_deleted_where_it_was_made_also_after_a_redirect_from_a
     }
 }
 
-void overtake_client_ids(const valkey_server& node, const valkey_server& other) {
-    const int goal = std::stoi(other.admin()({"CLIENT", "ID"})) + 40;
-    for (int id = 0; id < goal;) id = std::stoi(node.admin()({"CLIENT", "ID"}));
-}
-
-TEST(cli_scope, flushall_at_an_unlisted_address_needs_no_right_to_tell_if_the_node_has_slots) {
+TEST(cli_scope, flushall_at_an_unlisted_address_is_refused_unless_the_node_tells_its_id) {
     valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
     nodes.wait();
-    const valkey_server& without_slots = nodes.add_shard();
-    fault_proxy spare{without_slots.port()};
+    const fault_proxy spare{nodes.add_shard().port()};
     const fault_proxy primary{nodes.node(1).port()};
-    for (int i = 0; i < nodes.size(); ++i)
-        nodes.node(i).admin()({"ACL", "SETUSER", "app", "on", "nopass", "~*", "+flushall", "+cluster|slots"});
-    auto other = nodes.node(0).admin();
+    const auto allow = [&nodes](const std::string& right) {
+        for (int i = 0; i < nodes.size(); ++i)
+            nodes.node(i).admin()({"ACL", "SETUSER", "app", "on", "nopass", "~*", "+flushall", right});
+    };
+    const auto flush = [](const std::string& mode, const std::string& server) {
+        const std::string start = R"(echo FLUSHALL | VALKEYCLI_AUTH=x "$0" )" + mode + " --deadline 60s --user app ";
+        return run_program({"sh", "-c", start + server + (mode == "exec" ? " FLUSHALL" : ""), VALKEYXX_CLI});
+    };
+    const auto keys = [&nodes] { return nodes.node(0).admin()({"DBSIZE"}) + nodes.node(1).admin()({"DBSIZE"}); };
+    nodes.node(0).admin()({"SET", "b", "v"});
+    nodes.node(1).admin()({"SET", "a", "v"});
+
+    allow("+cluster|slots");
     for (const auto port : {spare.port(), primary.port()}) {
-        for (arguments words :
-             {arguments{"-h", "127.0.0.1", "-p", std::to_string(port)}, arguments{"--url", url_of(port)}}) {
-            other({"SET", "b", "v"});
-            words.insert(words.end(), {"--deadline", "60s", "--user", "app", "-a", "x", "FLUSHALL"});
-            const auto done = cli(words);
-            EXPECT_EQ(done.exit_code, 0) << done;
-            EXPECT_EQ(other({"DBSIZE"}), port == spare.port() ? "1" : "0") << done;
+        for (const auto& server : {"-h 127.0.0.1 -p " + std::to_string(port), "--url " + url_of(port)}) {
+            for (const char* mode : {"exec", "prompt", "pipe"}) {
+                const auto done = flush(mode, server);
+                EXPECT_EQ(done.exit_code, 1) << mode << done;
+                EXPECT_TRUE(mentions(done.err + done.out, "+cluster|myid")) << mode;
+                EXPECT_EQ(keys(), "11") << mode << done;
+            }
         }
     }
 
-    // The connection IDs of a primary pass those of the named node while the program compares them.
-    overtake_client_ids(without_slots, nodes.node(0));
-    spare.set([&](toxics& t) {
-        t.mangle = [&, compares = false](const std::string& bytes, direction) mutable {
-            compares = compares || bytes.find("NODES") != std::string::npos;
-            if (bytes.find("HELLO") != std::string::npos && std::exchange(compares, false))
-                overtake_client_ids(nodes.node(0), without_slots);
-        };
-    });
-    other({"SET", "b", "v"});
-    const auto done = cli({"--url", url_of(spare.port()), "--deadline", "60s", "--user", "app", "-a", "x", "FLUSHALL"});
-    EXPECT_TRUE(mentions(done.err, "reached only"));
-    EXPECT_EQ(other({"DBSIZE"}), "1");
+    allow("+cluster|myid");
+    EXPECT_EQ(flush("exec", "--url " + url_of(spare.port())).exit_code, 0);
+    EXPECT_EQ(keys(), "11");
+    EXPECT_EQ(flush("exec", "--url " + url_of(primary.port())).exit_code, 0);
+    EXPECT_EQ(keys(), "00");
 }
 
 TEST(cli_scope, a_redirect_to_the_primary_is_reported_and_ends_with_a_promotion_in_a_transaction) {
