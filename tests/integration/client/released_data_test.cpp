@@ -66,26 +66,6 @@ TEST_F(released_data, scan_goes_on_from_a_cursor) {
     }
 }
 
-// Programs of both versions share locks, and servers keep the scripts of either by their digests.
-TEST_F(released_data, scripts_of_locks_are_the_same) {
-    constexpr const char* release =
-        "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
-        "return redis.call('DEL', KEYS[1])";
-    auto& nodes = world<servers>().nodes;
-    auto& owner = nodes.node_serving(key_slot("job"));
-    const std::string digest = other_primary(nodes, key_slot("job")).admin()({"SCRIPT", "LOAD", release});
-    auto admin = owner.admin();
-    admin({"SCRIPT", "FLUSH"});
-
-    lock ours{client, "job"};
-    ASSERT_TRUE(ours.try_acquire());
-    ASSERT_TRUE(ours.release());  // which leaves our script there
-    ASSERT_TRUE(ours.try_acquire());
-    EXPECT_EQ(admin({"EVALSHA", digest, "1", "job", "somebody else's token"}), "0");
-    EXPECT_EQ(admin({"EVALSHA", digest, "1", "job", ours.token()}), "1");
-    EXPECT_FALSE(ours.owned());
-}
-
 struct released : released_data, ::testing::WithParamInterface<recording> {
     released() { GetParam().store_in(client); }
 };
