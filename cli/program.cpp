@@ -62,19 +62,19 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
     CLI::App program{"Valkey clusters from the command line.", "valkeyxx"};
     program.set_version_flag("--version", "valkeyxx " + std::string{valkeyxx::version}, "Print the version and exit");
     program.require_subcommand(1);
-    const valkeyxx::cli::prompt prompt{program};
+    const valkeyxx::cli::prompt::subcommand prompt{program};
     const valkeyxx::cli::exec exec{program};
     const valkeyxx::cli::scan scan{program};
     const valkeyxx::cli::pipe pipe{program};
     const valkeyxx::cli::bench bench{program};
-    const valkeyxx::cli::doctor doctor{program};
-    const valkeyxx::cli::sample sample{program};
-    const valkeyxx::cli::top top{program};
+    const valkeyxx::cli::doctor::subcommand doctor{program};
+    const valkeyxx::cli::sample::subcommand sample{program};
+    const valkeyxx::cli::top::subcommand top{program};
     const valkeyxx::cli::topology topology{program};
-    const valkeyxx::cli::sentinel sentinel{program};
+    const valkeyxx::cli::sentinel::subcommand sentinel{program};
     const valkeyxx::cli::pubsub pubsub{program};
     const valkeyxx::cli::monitoring monitor{program};
-    const valkeyxx::cli::playground playground{program};
+    const valkeyxx::cli::playground::subcommand playground{program};
     program.footer(  // here, since subcommands would inherit it
         "Without a subcommand, command lines of valkey-cli work: a command, --scan, --pipe, --eval, --bigkeys, "
         "--memkeys, --hotkeys, --stat, --latency, or only a server, for the prompt.\n"

@@ -9,7 +9,7 @@
 #include "cli/output/amounts.hpp"
 
 namespace valkeyxx::cli {
-namespace plotting {
+namespace bench_plot_detail {
 namespace {
 
 constexpr double page_width = 900;
@@ -242,10 +242,10 @@ class drawing {
 };
 
 }  // namespace
-}  // namespace plotting
+}  // namespace bench_plot_detail
 
 std::string to_svg(std::string_view title, const bench_report& report) {
-    return plotting::drawing{report}.document(title);
+    return bench_plot_detail::drawing{report}.document(title);
 }
 
 }  // namespace valkeyxx::cli

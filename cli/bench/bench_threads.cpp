@@ -25,7 +25,7 @@ class worker {
           scorer_{run.schedule, run.gaps, run.timeline} {}
 
     void work() {
-        native::wake_punctually();  // when the next operation is due
+        system::wake_punctually();  // when the next operation is due
         const bool one_by_one = run_.plan.mode == bench_mode::sync;
         const auto wanted = one_by_one ? 1U : static_cast<std::uint64_t>(run_.plan.pipeline);
         auto now = bench_clock::now();

@@ -5,7 +5,7 @@
 
 namespace valkeyxx::cli {
 
-namespace globbing {
+namespace glob_detail {
 namespace {
 
 // `at` is behind the "[", and moves behind the "]". Without one, the set ends with the pattern.
@@ -37,7 +37,7 @@ bool part_matches(std::string_view pattern, std::size_t& at, char c) noexcept {
 }
 
 }  // namespace
-}  // namespace globbing
+}  // namespace glob_detail
 
 bool glob_matches(std::string_view pattern, std::string_view text) noexcept {
     if (text.empty()) return pattern.empty() || pattern == "*";
@@ -48,7 +48,7 @@ bool glob_matches(std::string_view pattern, std::string_view text) noexcept {
         if (at < pattern.size() && pattern[at] == '*') {
             behind_star = ++at;
             star_ends = done;
-        } else if (at < pattern.size() && globbing::part_matches(pattern, at, text[done])) {
+        } else if (at < pattern.size() && glob_detail::part_matches(pattern, at, text[done])) {
             ++done;
         } else if (behind_star != 0) {
             at = behind_star;

@@ -36,7 +36,7 @@ class signal_wait {
     bool take_signal();
 
     std::optional<clock::time_point> first_{};
-    native::blocked_signals signals_;
+    system::blocked_signals signals_;
     testing::native::wake_flag woken_{};
 };
 

@@ -11,7 +11,7 @@
 
 namespace valkeyxx::cli {
 
-namespace scoping {
+namespace command_scope_detail {
 namespace {
 
 struct command_name {
@@ -65,25 +65,26 @@ bool sets_any(std::span<const std::string_view> patterns, std::span<const std::s
 }
 
 }  // namespace
-}  // namespace scoping
+}  // namespace command_scope_detail
 
 command_scope scope_of(std::span<const std::string_view> words) {
     if (sets_own_setting(words)) return command_scope::node;
     if (implied_nodes(words) || is_destructive(words)) return command_scope::deployment;
-    return concerns_one_node(words) && !scoping::is_among(scoping::about_keys, words) ? command_scope::node
-                                                                                      : command_scope::keys;
+    return concerns_one_node(words) && !command_scope_detail::is_among(command_scope_detail::about_keys, words)
+               ? command_scope::node
+               : command_scope::keys;
 }
 
 bool is_destructive(std::span<const std::string_view> words) {
-    return scoping::is_among(scoping::destructive, words);
+    return command_scope_detail::is_among(command_scope_detail::destructive, words);
 }
 
 bool changes_users(std::span<const std::string_view> words) {
-    return scoping::is_among(scoping::of_users, words);
+    return command_scope_detail::is_among(command_scope_detail::of_users, words);
 }
 
 bool undoes_load(std::span<const std::string_view> words) {
-    return scoping::is_among(scoping::unloading, words);
+    return command_scope_detail::is_among(command_scope_detail::unloading, words);
 }
 
 bool is_keyless_script(std::span<const std::string_view> words) {
@@ -92,13 +93,13 @@ bool is_keyless_script(std::span<const std::string_view> words) {
 }
 
 bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates) {
-    return scoping::sets_any(scoping::addresses_and_files, words, with_certificates) ||
-           scoping::sets_any(scoping::preferences, words);
+    return command_scope_detail::sets_any(command_scope_detail::addresses_and_files, words, with_certificates) ||
+           command_scope_detail::sets_any(command_scope_detail::preferences, words);
 }
 
 std::string_view refusal_without_node(std::span<const std::string_view> words, bool in_cluster) {
     if (in_cluster && same_word(words[0], "SHUTDOWN")) return "SHUTDOWN needs a node: use exec with --node HOST:PORT";
-    if (!scoping::sets_any(scoping::addresses_and_files, words)) return {};
+    if (!command_scope_detail::sets_any(command_scope_detail::addresses_and_files, words)) return {};
     return "CONFIG SET of a node's own address or file needs a node: use exec with --node HOST:PORT or --all-nodes";
 }
 

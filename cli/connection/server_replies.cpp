@@ -9,7 +9,7 @@
 
 namespace valkeyxx::cli {
 
-namespace replies {
+namespace server_replies_detail {
 namespace {
 
 template <class Number>
@@ -106,7 +106,7 @@ void add_range(std::vector<listed_node>& all, reply_view entry, const endpoint& 
 }
 
 }  // namespace
-}  // namespace replies
+}  // namespace server_replies_detail
 
 std::string_view info_field(std::string_view info, std::string_view name) {
     for (auto at = info.find(name); at != std::string_view::npos; at = info.find(name, at + 1)) {
@@ -119,7 +119,7 @@ std::string_view info_field(std::string_view info, std::string_view name) {
 }
 
 std::optional<std::int64_t> info_number(std::string_view info, std::string_view name) {
-    return replies::number<std::int64_t>(info_field(info, name));
+    return server_replies_detail::number<std::int64_t>(info_field(info, name));
 }
 
 reply_view map_field(reply_view map, std::string_view key) {
@@ -145,12 +145,12 @@ std::vector<listed_node> read_cluster_nodes(std::string_view text, const endpoin
         listed_node& node = all.emplace_back();
         node.id = words[0];
         for (const auto flag : parts_of(words[2], ",")) node.flags.emplace_back(flag);
-        replies::read_address(words[1], by, node);
+        server_replies_detail::read_address(words[1], by, node);
         if (node.has_flag("slave") || node.has_flag("replica")) node.role = node_role::replica;
         if (words[3] != "-") node.primary_id = words[3];
-        node.epoch = replies::number<std::int64_t>(words[6]).value_or(0);
+        node.epoch = server_replies_detail::number<std::int64_t>(words[6]).value_or(0);
         node.is_connected = words[7] == "connected";
-        for (std::size_t i = before_slots; i < words.size(); ++i) replies::read_slots(words[i], node);
+        for (std::size_t i = before_slots; i < words.size(); ++i) server_replies_detail::read_slots(words[i], node);
     }
     return all;
 }
@@ -158,17 +158,19 @@ std::vector<listed_node> read_cluster_nodes(std::string_view text, const endpoin
 std::vector<listed_node> read_cluster(const cluster_replies& replies, const endpoint& by, bool tls) {
     auto all = read_cluster_nodes(replies.nodes.text(), by);
     const bool lacks_slots = all.empty();
-    for (const reply_view shard : replies.shards) replies::add_shard(all, map_field(shard, "nodes"), by, tls);
-    for (const reply_view entry : replies.slots) replies::add_range(all, entry, by, lacks_slots);
+    for (const reply_view shard : replies.shards)
+        server_replies_detail::add_shard(all, map_field(shard, "nodes"), by, tls);
+    for (const reply_view entry : replies.slots) server_replies_detail::add_range(all, entry, by, lacks_slots);
     for (auto& node : all) std::ranges::sort(node.slots, {}, &slot_range::first);
     return all;
 }
 
 listed_node read_sentinel_entry(reply_view entry, node_role role, const endpoint& by) {
     const auto text = [entry](std::string_view name) { return map_field(entry, name).text(); };
-    listed_node node{.address = replies::address({.host = text("ip"), .port = replies::port(text("port"))}, by),
+    listed_node node{.address = server_replies_detail::address(
+                         {.host = text("ip"), .port = server_replies_detail::port(text("port"))}, by),
                      .role = role,
-                     .epoch = replies::number<std::int64_t>(text("config-epoch")).value_or(0),
+                     .epoch = server_replies_detail::number<std::int64_t>(text("config-epoch")).value_or(0),
                      .run_id = std::string{text("runid")}};
     for (const auto flag : parts_of(text("flags"), ",")) node.flags.emplace_back(flag);
     return node;
@@ -177,7 +179,9 @@ listed_node read_sentinel_entry(reply_view entry, node_role role, const endpoint
 std::vector<listed_node> read_replication(std::string_view info, const endpoint& by) {
     std::vector<listed_node> all;
     const auto add = [&](std::string_view host, std::string_view port, node_role role) {
-        all.push_back({.address = replies::address({.host = host, .port = replies::port(port)}, by), .role = role});
+        all.push_back(
+            {.address = server_replies_detail::address({.host = host, .port = server_replies_detail::port(port)}, by),
+             .role = role});
     };
     if (const auto host = info_field(info, "master_host"); !host.empty()) {
         add(host, info_field(info, "master_port"), node_role::primary);

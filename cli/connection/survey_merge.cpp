@@ -9,7 +9,7 @@
 
 namespace valkeyxx::cli {
 
-namespace merging {
+namespace survey_merge_detail {
 namespace {
 
 void take_place_in_cluster(listed_node& into, const listed_node& from) {
@@ -96,7 +96,7 @@ void sort(std::vector<surveyed_node>& nodes) {
 }
 
 }  // namespace
-}  // namespace merging
+}  // namespace survey_merge_detail
 
 std::vector<surveyed_node> merge_cluster(const node_visits& visits, std::span<const node_visit* const> sources) {
     std::vector<surveyed_node> nodes;
@@ -107,16 +107,16 @@ std::vector<surveyed_node> merge_cluster(const node_visits& visits, std::span<co
             const auto [place, is_new] = told.id.empty() ? places.try_emplace(told.address.text(), nodes.size())
                                                          : places.try_emplace(told.id, nodes.size());
             if (is_new) nodes.push_back({.listed = told});
-            merging::add_opinion(nodes[place->second].listed, told);
+            survey_merge_detail::add_opinion(nodes[place->second].listed, told);
         }
     }
     if (nodes.empty()) {  // for example, they are busy
         for (const node_visit* source : sources) nodes.push_back({.listed = {.address = source->address}});
     }
-    for (surveyed_node& node : nodes) merging::attach_visit(node, visits);
-    merging::assign_slots(nodes);
-    merging::join_shards(nodes);
-    merging::sort(nodes);
+    for (surveyed_node& node : nodes) survey_merge_detail::attach_visit(node, visits);
+    survey_merge_detail::assign_slots(nodes);
+    survey_merge_detail::join_shards(nodes);
+    survey_merge_detail::sort(nodes);
     return nodes;
 }
 
@@ -126,7 +126,7 @@ std::vector<surveyed_node> merge_servers(const node_visits& visits, std::span<co
     for (const listed_node& told : listed) {
         if (!seen.insert(told.address.text()).second) continue;
         surveyed_node node{.listed = told};
-        merging::attach_visit(node, visits);
+        survey_merge_detail::attach_visit(node, visits);
         const auto run_id = node.visit && node.visit->info ? info_field(node.visit->info->text(), "run_id") : "";
         if (!run_id.empty() && !seen.emplace(run_id).second) continue;
         if (told.role != node_role::sentinel) node.shard = 0;
@@ -134,7 +134,7 @@ std::vector<surveyed_node> merge_servers(const node_visits& visits, std::span<co
     }
     const auto head = std::ranges::min_element(nodes, {}, [](const surveyed_node& n) { return n.listed.role; });
     if (head != nodes.end()) head->listed.slots = {{.first = 0, .last = slot_count - 1}};
-    merging::sort(nodes);
+    survey_merge_detail::sort(nodes);
     return nodes;
 }
 

@@ -9,7 +9,7 @@
 
 namespace valkeyxx::cli {
 
-namespace visiting {
+namespace survey_visit_detail {
 namespace {
 
 reply_view or_null(const result<value>& reply) {
@@ -58,7 +58,7 @@ void ask_cluster(node_link& link, bool is_entry, bool tls, const time_limit& lim
 }
 
 }  // namespace
-}  // namespace visiting
+}  // namespace survey_visit_detail
 
 node_visit visit_node(node_link& link, visit_as what, const config& settings, const survey_questions& asked,
                       std::chrono::milliseconds time, const std::function<void()>& wait_for_turn) {
@@ -87,10 +87,11 @@ node_visit visit_node(node_link& link, visit_as what, const config& settings, co
         whole = time_limit{left};
     }
     if (what == visit_as::sentinel) {
-        visiting::ask_sentinel(link, settings.service, limit(), visit);
+        survey_visit_detail::ask_sentinel(link, settings.service, limit(), visit);
     } else {
         const bool is_entry = what == visit_as::entry;
-        if (what != visit_as::server) visiting::ask_cluster(link, is_entry, settings.tls.enabled, limit(), visit);
+        if (what != visit_as::server)
+            survey_visit_detail::ask_cluster(link, is_entry, settings.tls.enabled, limit(), visit);
         if (!visit.is_in_cluster && visit.info) visit.view = read_replication(visit.info->text(), visit.address);
     }
     if (asked.ends_at_silence && visit.view_refused && has_failed(*visit.view_refused)) return visit;

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <memory>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -49,4 +49,4 @@ std::optional<double> read_certificate_life(const std::string& server_name, cons
     return shortest_life(session);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// False in a build without TLS.
 bool can_read_certificates();
@@ -18,4 +18,4 @@ using byte_exchange = std::function<std::string(std::string_view)>;
 /// accept this client. `server_name` is sent unless it is empty.
 std::optional<double> read_certificate_life(const std::string& server_name, const byte_exchange& exchange);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -15,9 +15,8 @@
 #include "cli/output/text.hpp"
 #include "cli/sample/sampler.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::doctor {
 
-namespace health {
 namespace {
 
 // A wrong URL or password says nothing about the health of the servers.
@@ -59,7 +58,7 @@ void require_view(const examination& exam) {
         "+cluster|info, and CLUSTER must not be renamed"};
 }
 
-void sample_primaries(const config& settings, const layout& plan, const sampling::sample_plan& keys, diagnosis& found) {
+void sample_primaries(const config& settings, const layout& plan, const sample::sample_plan& keys, diagnosis& found) {
     std::vector<endpoint> primaries;
     for (const shard& one : plan.shards) {
         if (one.primary.is_down()) {
@@ -68,13 +67,12 @@ void sample_primaries(const config& settings, const layout& plan, const sampling
             primaries.push_back(one.primary.node->address);
         }
     }
-    check_keys(sampling::sample_keys(settings, primaries, keys), found);
+    check_keys(sample::sample_keys(settings, primaries, keys), found);
 }
 
 }  // namespace
-}  // namespace health
 
-doctor::doctor(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("doctor", "Find what is wrong with the servers, and say what to do")} {
     app_.footer(
         "It only reads. Exit code: 0 no findings, 2 warnings, 3 critical findings, 1 it could not examine the "
@@ -95,11 +93,11 @@ doctor::doctor(CLI::App& program)
     app_.add_flag("--late-restart", restarts_late_,
                   "For the promise, assume that a failed primary starts again only after it has been replaced");
     keys_.time = std::chrono::seconds{5};
-    sampling::add_options(app_, keys_, "5s");
+    sample::add_options(app_, keys_, "5s");
 }
 
-std::optional<health::promise> doctor::promise_to_check(const config& settings) const {
-    auto made = health::promise_of(settings);
+std::optional<promise> subcommand::promise_to_check(const config& settings) const {
+    auto made = promise_of(settings);
     if (made) {
         if (!writer_.empty()) made->user = writer_;
         made->restarts_late = restarts_late_;
@@ -111,37 +109,37 @@ std::optional<health::promise> doctor::promise_to_check(const config& settings) 
     return made;
 }
 
-int doctor::run() const {
+int subcommand::run() const {
     auto settings = connection_.settings();
     const auto made = promise_to_check(settings);
     settings.confirmed_by = 0;  // or a question that the client does not know would wait for replicas
     if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
     settings.connect_timeout = settings.command_timeout;
-    auto exam = health::examine(settings, settings.command_timeout);
-    health::require_access(exam);
-    if (made) health::probe_rights(exam, *made, settings, settings.command_timeout);
-    for (auto& node : exam.nodes) health::set_logins(node, settings, connection_.passwords());
-    const auto plan = health::layout_of(exam);
-    auto found = health::diagnose(exam, plan);
-    if (keys_.big || keys_.hot) health::sample_primaries(settings, plan, keys_, found);
-    std::optional<health::promise_verdict> promised;
-    if (made) promised = health::judge_promise(*made, plan);
-    write_result(json_ ? health::report_json(plan, found, promised) : health::report_text(plan, found, promised));
-    if (found.worst() == health::severity::ok) {
-        health::require_info(exam);
-        health::require_view(exam);
+    auto exam = examine(settings, settings.command_timeout);
+    require_access(exam);
+    if (made) probe_rights(exam, *made, settings, settings.command_timeout);
+    for (auto& node : exam.nodes) set_logins(node, settings, connection_.passwords());
+    const auto plan = layout_of(exam);
+    auto found = diagnose(exam, plan);
+    if (keys_.big || keys_.hot) sample_primaries(settings, plan, keys_, found);
+    std::optional<promise_verdict> promised;
+    if (made) promised = judge_promise(*made, plan);
+    write_result(json_ ? report_json(plan, found, promised) : report_text(plan, found, promised));
+    if (found.worst() == severity::ok) {
+        require_info(exam);
+        require_view(exam);
     }
-    const auto wanted = required_ == "no-loss" ? health::requirement::no_loss : health::requirement::no_stop;
+    const auto wanted = required_ == "no-loss" ? requirement::no_loss : requirement::no_stop;
     if (promised && !required_.empty() && !promised->meets(wanted)) {
-        const bool lacks_option = wanted == health::requirement::no_loss && made->confirmed_by == 0;
+        const bool lacks_option = wanted == requirement::no_loss && made->confirmed_by == 0;
         complain("--require " + required_ + " is not met: " +
                  (lacks_option ? "without confirmed_by in the URL, a plain SET waits for no replica"
                                : "see the promise of the URL in the report"));
         return 4;
     }
-    if (found.worst() == health::severity::ok) return 0;
+    if (found.worst() == severity::ok) return 0;
     if (!required_.empty()) complain("--require " + required_ + " is met. The exit code is for the findings");
-    return found.worst() == health::severity::warning ? 2 : 3;
+    return found.worst() == severity::warning ? 2 : 3;
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::doctor

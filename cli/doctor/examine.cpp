@@ -13,7 +13,7 @@
 #include "cli/doctor/rules/layout.hpp"
 #include "cli/doctor/stranded_keys.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -221,4 +221,4 @@ examination examine(const config& settings, std::chrono::milliseconds limit) {
     return examiner{settings, limit}.run();
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

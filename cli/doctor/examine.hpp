@@ -7,10 +7,10 @@
 
 #include "cli/doctor/rules/examination.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Looks at all nodes twice, a second apart. Nodes that fail are part of the result.
 /// @param limit  for each round of questions
 examination examine(const config& settings, std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

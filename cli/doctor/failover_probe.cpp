@@ -8,7 +8,7 @@
 #include "cli/doctor/replies.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -89,4 +89,4 @@ void probe_failover(examined_node& node, const config& settings, std::chrono::mi
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,9 +5,9 @@
 
 #include "cli/doctor/rules/examination.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Fills `refused_to_sentinels`, and the ID of a sentinel. Notes in `unanswered` if their rights stay unknown.
 void probe_failover(examined_node& node, const config& settings, std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

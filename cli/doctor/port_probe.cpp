@@ -15,7 +15,7 @@
 #include "cli/doctor/certificate_probe.hpp"
 #include "testing/system/native.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -99,4 +99,4 @@ port_state probe_port(const endpoint& address, const tls_options& tls, std::chro
     return state;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -7,7 +7,7 @@
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/tls.hpp>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 struct port_state {
     bool accepts = false;  ///< the kernel does so even for a stopped process
@@ -20,4 +20,4 @@ struct port_state {
 /// Sends no credentials, and does not verify the certificate.
 port_state probe_port(const endpoint& address, const tls_options& tls, std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -7,7 +7,7 @@
 #include "cli/doctor/report_lines.hpp"
 #include "cli/doctor/rules/phrases.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -96,4 +96,4 @@ nlohmann::ordered_json promise_json(const promise_verdict& verdict) {
             {"not_checked", unchecked_json(verdict.unchecked)}};
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

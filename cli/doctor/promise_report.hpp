@@ -7,7 +7,7 @@
 
 #include "cli/doctor/rules/promise.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// For the first line of the report; empty if there is nothing to point to.
 std::string promise_summary(const promise_verdict& verdict);
@@ -15,4 +15,4 @@ std::string promise_summary(const promise_verdict& verdict);
 std::string promise_text(const promise_verdict& verdict);
 nlohmann::ordered_json promise_json(const promise_verdict& verdict);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

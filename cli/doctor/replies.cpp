@@ -6,7 +6,7 @@
 
 #include "cli/common/split.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -202,4 +202,4 @@ void read_clients(const node_answers& answers, examined_node& node) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,7 +5,7 @@
 
 #include "cli/doctor/rules/examination.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// For the first look: only the counters.
 survey_questions first_questions();
@@ -19,4 +19,4 @@ void read_time(const node_answers& answers, examined_node& node);
 /// Adds the answer to CLIENT LIST.
 void read_clients(const node_answers& answers, examined_node& node);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -8,7 +8,7 @@
 #include "cli/doctor/report_lines.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -85,4 +85,4 @@ std::string report_json(const layout& plan, const diagnosis& found, const std::o
                       {"promise", promised ? promise_json(*promised) : json{}}});
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -8,7 +8,7 @@
 #include "cli/doctor/rules/layout.hpp"
 #include "cli/doctor/rules/promise.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Shortens long lists of nodes and facts.
 std::string report_text(const layout& plan, const diagnosis& found,
@@ -17,4 +17,4 @@ std::string report_text(const layout& plan, const diagnosis& found,
 std::string report_json(const layout& plan, const diagnosis& found,
                         const std::optional<promise_verdict>& promised = {});
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

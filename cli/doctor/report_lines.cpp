@@ -11,7 +11,7 @@
 #include "cli/common/split.hpp"
 #include "cli/doctor/rules/phrases.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::string wrapped(std::string_view text) {
     constexpr std::size_t width = 100;
@@ -55,4 +55,4 @@ nlohmann::ordered_json unchecked_json(const std::map<std::string, std::vector<ev
     return all;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

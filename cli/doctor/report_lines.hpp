@@ -11,7 +11,7 @@
 
 #include "cli/doctor/rules/diagnosis.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Indented lines of about 100 characters.
 std::string wrapped(std::string_view text);
@@ -23,4 +23,4 @@ std::string finding_lines(const finding& one, const std::string& advice);
 nlohmann::ordered_json evidence_json(const std::vector<evidence>& facts);
 nlohmann::ordered_json unchecked_json(const std::map<std::string, std::vector<evidence>>& unchecked);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

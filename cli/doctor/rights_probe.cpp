@@ -3,7 +3,7 @@
 #include "cli/connection/node_tasks.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 void probe_rights(examination& exam, const promise& made, config settings, std::chrono::milliseconds limit) {
     settings.database = 0;
@@ -15,4 +15,4 @@ void probe_rights(examination& exam, const promise& made, config settings, std::
     });
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

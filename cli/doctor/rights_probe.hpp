@@ -6,9 +6,9 @@
 #include "cli/doctor/rules/examination.hpp"
 #include "cli/doctor/rules/promise.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Sets `rights` of each server that answers.
 void probe_rights(examination& exam, const promise& made, config settings, std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

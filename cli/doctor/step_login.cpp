@@ -6,7 +6,7 @@
 #include "cli/options/transport_options.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -69,4 +69,4 @@ void set_logins(examined_node& node, const config& settings, const password_sour
     node.valkey_cli_login = login_of_valkey_cli(settings, sources);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -6,7 +6,7 @@
 
 #include "cli/doctor/rules/layout.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -68,4 +68,4 @@ void count_stranded_keys(examination& exam, const config& settings, std::chrono:
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

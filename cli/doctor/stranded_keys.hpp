@@ -5,10 +5,10 @@
 
 #include "cli/doctor/rules/examination.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Sets examined_node::stranded_keys. That takes a command for each slot, so it asks one primary at a time, until
 /// `limit` has passed.
 void count_stranded_keys(examination& exam, const config& settings, std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -2,7 +2,7 @@
 #include "cli/doctor/certificate_probe.hpp"
 #include "cli/doctor/rules/sha256.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 bool can_read_certificates() {
     return false;
@@ -16,4 +16,4 @@ std::optional<std::string> sha256_text(std::string_view /*data*/) {
     return std::nullopt;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -18,7 +18,7 @@
 
 namespace valkeyxx::cli {
 
-namespace running {
+namespace command_runner_detail {
 
 namespace {
 
@@ -53,12 +53,12 @@ config watched(config settings, std::shared_ptr<observer> watch) {
 
 }  // namespace
 
-}  // namespace running
+}  // namespace command_runner_detail
 
 class command_runner::state {
   public:
     state(config settings, run_choices choices)
-        : choices_{std::move(choices)}, servers_{running::watched(std::move(settings), watch_)} {}
+        : choices_{std::move(choices)}, servers_{command_runner_detail::watched(std::move(settings), watch_)} {}
 
     int run(std::span<const std::string_view> words) {
         answered_by_.reset();
@@ -72,7 +72,7 @@ class command_runner::state {
         if (home() != nullptr && home_->keeps(words)) return run_at_home(c, named);
         if (named != nullptr && belongs_on(c, *named)) {
             const auto reply = run_at(c, link_to(named->address));
-            if (!running::is_redirect(reply)) return print_from(c, *named, reply);
+            if (!command_runner_detail::is_redirect(reply)) return print_from(c, *named, reply);
         }
         client& nodes = servers_.get(c.limit);
         const config& settings = servers_.settings();
@@ -112,7 +112,7 @@ class command_runner::state {
     }
 
   private:
-    using call = running::call;
+    using call = command_runner_detail::call;
 
     [[nodiscard]] call prepare(std::span<const std::string_view> words) const {
         auto request = with_documented_reach(raw(words), words[0]);

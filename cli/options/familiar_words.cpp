@@ -12,11 +12,11 @@
 
 #include <valkeyxx/command.hpp>
 
-#include "cli/options/habits.hpp"
+#include "cli/habits/habits.hpp"
 
 namespace valkeyxx::cli {
 
-namespace familiar {
+namespace familiar_words_detail {
 namespace {
 
 using word_list = std::vector<std::string>;
@@ -186,10 +186,10 @@ class sorted_line {
 };
 
 }  // namespace
-}  // namespace familiar
+}  // namespace familiar_words_detail
 
 std::vector<std::string> own_words(const CLI::App& program, const std::vector<std::string>& given, bool on_terminal) {
-    familiar::sorted_line line{program, given};
+    familiar_words_detail::sorted_line line{program, given};
     if (line.has_only_options() && (on_terminal || line.has_server())) line.enter("prompt");
     return line.words();
 }

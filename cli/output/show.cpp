@@ -87,7 +87,7 @@ std::string shown(std::span<const node_result<value>> replies, std::span<const s
 void write_result(std::string_view text) {
     while (!text.empty()) {
         // While a write() waited, signals that signal_wait blocks would have no effect.
-        const auto written = native::write_to_stdout(text);
+        const auto written = system::write_to_stdout(text);
         if (written >= 0) {
             text.remove_prefix(static_cast<std::size_t>(written));
             if (this_thread_cancelled() && ::isatty(STDOUT_FILENO) != 0) return;  // Ctrl-C at the prompt

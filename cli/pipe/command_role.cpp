@@ -8,7 +8,7 @@
 
 namespace valkeyxx::cli {
 
-namespace roles {
+namespace command_role_detail {
 namespace {
 
 struct entry {
@@ -23,17 +23,17 @@ constexpr std::array all{
 };
 
 }  // namespace
-}  // namespace roles
+}  // namespace command_role_detail
 
 command_role role_of(std::span<const std::string_view> words) noexcept {
-    for (const auto& [name, role] : roles::all) {
+    for (const auto& [name, role] : command_role_detail::all) {
         if (same_word(name, words[0])) return role;
     }
     return command_role::plain;
 }
 
 std::string_view name_of(command_role role) noexcept {
-    for (const roles::entry& each : roles::all) {
+    for (const command_role_detail::entry& each : command_role_detail::all) {
         if (each.role == role) return each.name;
     }
     return {};

@@ -12,7 +12,7 @@
 
 namespace valkeyxx::cli {
 
-namespace guarding {
+namespace expiry_guard_detail {
 namespace {
 
 constexpr std::chrono::hours postponed_for{24};  // not for ever: the run may stop before the later command
@@ -33,17 +33,18 @@ bool is_known_condition(std::string_view word) {
 }
 
 }  // namespace
-}  // namespace guarding
+}  // namespace expiry_guard_detail
 
 void expiry_guard::tally::add(const expiry_ledger::expiry& one) {
     first = count++ == 0 ? one.command : std::min(first, one.command);
 }
 
 expiry_guard::expiry_guard(const std::string& path)
-    : postponed_until_{guarding::now() + guarding::postponed_for}, sent_{[this](const expiry_ledger::expiry& one) {
-          if (one.time < guarding::now() + guarding::on_its_way) too_early_.add(one);
+    : postponed_until_{expiry_guard_detail::now() + expiry_guard_detail::postponed_for},
+      sent_{[this](const expiry_ledger::expiry& one) {
+          if (one.time < expiry_guard_detail::now() + expiry_guard_detail::on_its_way) too_early_.add(one);
       }} {
-    if (guarding::is_append_only_file(path)) read_ahead(path);
+    if (expiry_guard_detail::is_append_only_file(path)) read_ahead(path);
 }
 
 // Stops at a flaw, which the run reports.
@@ -51,7 +52,7 @@ void expiry_guard::read_ahead(const std::string& path) {
     expiry_ledger ledger{[this](const expiry_ledger::expiry& one) { postpone(one); }};
     pipe_input input{path};
     command_reader reader;
-    const auto start = guarding::now();
+    const auto start = expiry_guard_detail::now();
     for (std::uint64_t number = 0;;) {
         const auto status = reader.next();
         if (status == command_reader::status::command) {
@@ -66,7 +67,7 @@ void expiry_guard::read_ahead(const std::string& path) {
     to_restore_ = std::move(ledger).remaining();
     for (auto& database : to_restore_) {
         std::erase_if(database.second, [start](const auto& key) {
-            return !key.second.is_needed || key.second.time > start + guarding::on_its_way;
+            return !key.second.is_needed || key.second.time > start + expiry_guard_detail::on_its_way;
         });
         for (const auto& key : database.second) postpone(key.second);
     }
@@ -86,7 +87,7 @@ void expiry_guard::restore_last_times(databases& to) {
         for (const auto& [key, last] : keys) {
             if (works) {
                 const auto left = to.selected().try_execute(raw<std::int64_t>("PTTL", key), on_primary());
-                const auto expected = (postponed_until_ - guarding::now()).count();
+                const auto expected = (postponed_until_ - expiry_guard_detail::now()).count();
                 if (left && (*left < expected - tolerance_ms || *left > expected + tolerance_ms)) continue;
                 works = left && to.selected().try_execute(raw<void>("PEXPIREAT", key, last.time.count()));
             }
@@ -96,12 +97,12 @@ void expiry_guard::restore_last_times(databases& to) {
 }
 
 std::span<const std::string_view> expiry_guard::pass(std::uint64_t number, std::span<const std::string_view> words) {
-    const auto now = guarding::now();
+    const auto now = expiry_guard_detail::now();
     if (const auto told = postponed_.empty() ? std::nullopt : expiry_in(words)) {
         // The file has only commands whose condition was met. GT would now compare with a postponed time.
         // With any other option, the server gets all of them.
         if ((same_word(words[0], "PEXPIREAT") || same_word(words[0], "EXPIREAT")) &&
-            std::ranges::all_of(words.subspan(3), guarding::is_known_condition))
+            std::ranges::all_of(words.subspan(3), expiry_guard_detail::is_known_condition))
             words = words.first(3);
         if (number < postponed_.size() && postponed_[number]) {
             later_time_ = std::to_string(postponed_until_.count() / (told->in_seconds ? 1000 : 1));
@@ -115,7 +116,7 @@ std::span<const std::string_view> expiry_guard::pass(std::uint64_t number, std::
 }
 
 std::vector<std::string> expiry_guard::warnings() const {
-    const auto now = guarding::now();
+    const auto now = expiry_guard_detail::now();
     tally used;
     tally expired = restored_;
     sent_.visit_remaining([&](const expiry_ledger::expiry& one) {

@@ -9,7 +9,7 @@
 
 namespace valkeyxx::cli {
 
-namespace expiries {
+namespace expiry_ledger_detail {
 namespace {
 
 using word_list = std::span<const std::string_view>;
@@ -48,16 +48,17 @@ std::optional<expiry_argument> read_option(word_list words, std::size_t from, bo
 }
 
 }  // namespace
-}  // namespace expiries
+}  // namespace expiry_ledger_detail
 
 std::optional<expiry_argument> expiry_in(std::span<const std::string_view> words) {
     const auto is = [words](auto... names) { return (same_word(words[0], names) || ...); };
-    if (is("SET")) return expiries::read_option(words, 3, true);
-    if (is("GETEX", "HSETEX", "HGETEX", "MSETEX")) return expiries::read_option(words, 2, is("GETEX"));
-    if (is("EXPIREAT", "PEXPIREAT")) return expiries::read(words, 2, is("EXPIREAT"), true);
-    if (is("HEXPIREAT", "HPEXPIREAT")) return expiries::read(words, 2, is("HEXPIREAT"), false);
-    if (is("RESTORE", "RESTORE-ASKING") && expiries::place_of(words, 4, {"ABSTTL"}) < words.size() && words[2] != "0") {
-        return expiries::read(words, 2, false, true);
+    if (is("SET")) return expiry_ledger_detail::read_option(words, 3, true);
+    if (is("GETEX", "HSETEX", "HGETEX", "MSETEX")) return expiry_ledger_detail::read_option(words, 2, is("GETEX"));
+    if (is("EXPIREAT", "PEXPIREAT")) return expiry_ledger_detail::read(words, 2, is("EXPIREAT"), true);
+    if (is("HEXPIREAT", "HPEXPIREAT")) return expiry_ledger_detail::read(words, 2, is("HEXPIREAT"), false);
+    if (is("RESTORE", "RESTORE-ASKING") && expiry_ledger_detail::place_of(words, 4, {"ABSTTL"}) < words.size() &&
+        words[2] != "0") {
+        return expiry_ledger_detail::read(words, 2, false, true);
     }
     return std::nullopt;
 }
@@ -72,7 +73,7 @@ void expiry_ledger::add(std::uint64_t number, std::span<const std::string_view> 
     if (bytes_ != 0) apply_to_known(words, told && told->of_first_key);
     if (!told) return;
     const expiry set{.command = number, .time = told->time};
-    if (told->of_first_key && set.time < now + expiries::followed_ahead) {
+    if (told->of_first_key && set.time < now + expiry_ledger_detail::followed_ahead) {
         follow(selected_, words[1], set);
     } else {
         stop_following(set);
@@ -81,7 +82,9 @@ void expiry_ledger::add(std::uint64_t number, std::span<const std::string_view> 
 
 void expiry_ledger::apply_to_known(std::span<const std::string_view> words, bool sets_expiry) {
     const auto is = [words](auto... names) { return (same_word(words[0], names) || ...); };
-    const auto has = [words](auto... options) { return expiries::place_of(words, 3, {options...}) < words.size(); };
+    const auto has = [words](auto... options) {
+        return expiry_ledger_detail::place_of(words, 3, {options...}) < words.size();
+    };
     if (is("DEL", "UNLINK")) {
         for (const auto key : words.subspan(1)) end(key, false);
     } else if (is("MSET")) {
@@ -112,8 +115,8 @@ void expiry_ledger::apply_to_known(std::span<const std::string_view> words, bool
 }
 
 void expiry_ledger::follow(int database, std::string_view key, const expiry& what) {
-    const auto size = key.size() + expiries::bytes_of_entry;
-    if (bytes_ + size > expiries::most_bytes) {
+    const auto size = key.size() + expiry_ledger_detail::bytes_of_entry;
+    if (bytes_ + size > expiry_ledger_detail::most_bytes) {
         stop_following(what);
     } else if (databases_[database].insert_or_assign(std::string{key}, what).second) {
         bytes_ += size;
@@ -128,7 +131,7 @@ std::optional<expiry_ledger::expiry> expiry_ledger::take(std::string_view key) {
     keys& known = databases_[selected_];
     const auto found = known.find(key);
     if (found == known.end()) return std::nullopt;
-    bytes_ -= key.size() + expiries::bytes_of_entry;
+    bytes_ -= key.size() + expiry_ledger_detail::bytes_of_entry;
     return known.extract(found).mapped();
 }
 

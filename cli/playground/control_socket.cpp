@@ -17,7 +17,7 @@
 #include "cli/connection/time_limit.hpp"
 #include "testing/system/native.hpp"
 
-namespace valkeyxx::cli::rehearsal {
+namespace valkeyxx::cli::playground {
 namespace {
 
 using testing::unique_fd;
@@ -86,7 +86,7 @@ std::string ask_playground(std::uint16_t port, const fault_words& words) {
     std::string request;
     for (const std::string& word : words) request.append(word).push_back('\0');
     if (request.size() > longest_request) throw std::runtime_error{"the arguments of a fault must fit into 16 KiB"};
-    const unique_fd peer = native::connect_privately(socket_name(port));
+    const unique_fd peer = system::connect_privately(socket_name(port));
     if (!peer) {
         throw std::runtime_error{"no playground of yours is ready at port " + std::to_string(port) +
                                  ". Name the first port of the URL that it has printed"};
@@ -101,4 +101,4 @@ std::string ask_playground(std::uint16_t port, const fault_words& words) {
     return outcome.substr(1);
 }
 
-}  // namespace valkeyxx::cli::rehearsal
+}  // namespace valkeyxx::cli::playground

@@ -8,7 +8,7 @@
 #include "cli/playground/faults.hpp"
 #include "cli/system/native.hpp"
 
-namespace valkeyxx::cli::rehearsal {
+namespace valkeyxx::cli::playground {
 
 class control_socket {
   public:
@@ -21,10 +21,10 @@ class control_socket {
     void answer(const std::function<std::string(const fault_words&)>& run);
 
   private:
-    native::private_listener listener_;
+    system::private_listener listener_;
 };
 
 /// Waits for the answer. Throws std::runtime_error if there is no such playground, or the fault has failed.
 std::string ask_playground(std::uint16_t port, const fault_words& words);
 
-}  // namespace valkeyxx::cli::rehearsal
+}  // namespace valkeyxx::cli::playground

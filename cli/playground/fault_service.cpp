@@ -17,7 +17,7 @@
 #include "cli/pipe/command_line.hpp"
 #include "cli/playground/control_socket.hpp"
 
-namespace valkeyxx::cli::rehearsal {
+namespace valkeyxx::cli::playground {
 namespace {
 
 // Not in the background, and not in a script that reads the URL: the input is then meant for another program.
@@ -103,4 +103,4 @@ void run_playground(const testing::playground_options& options) {
     fault_service{options}.run();
 }
 
-}  // namespace valkeyxx::cli::rehearsal
+}  // namespace valkeyxx::cli::playground

@@ -10,7 +10,7 @@
 
 #include "cli/options/duration.hpp"
 
-namespace valkeyxx::cli::rehearsal {
+namespace valkeyxx::cli::playground {
 namespace {
 
 struct fault_call {
@@ -210,4 +210,4 @@ std::string inject(testing::deployment& servers, bool has_proxies, const fault_w
     }
 }
 
-}  // namespace valkeyxx::cli::rehearsal
+}  // namespace valkeyxx::cli::playground

@@ -6,7 +6,7 @@
 
 #include <valkeyxx/testing/deployment.hpp>
 
-namespace valkeyxx::cli::rehearsal {
+namespace valkeyxx::cli::playground {
 
 /// The name of a fault and its arguments. Not empty.
 using fault_words = std::vector<std::string>;
@@ -20,4 +20,4 @@ void check_fault(const fault_words& words);
 /// Returns what has happened, when it has taken effect. Throws std::exception with a message for the user.
 std::string inject(testing::deployment& servers, bool has_proxies, const fault_words& words);
 
-}  // namespace valkeyxx::cli::rehearsal
+}  // namespace valkeyxx::cli::playground

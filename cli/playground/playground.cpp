@@ -15,7 +15,7 @@
 #include "cli/playground/control_socket.hpp"
 #include "cli/playground/fault_service.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::playground {
 
 namespace {
 
@@ -30,7 +30,7 @@ std::uint16_t playground_port_from_environment() {
 
 }  // namespace
 
-playground::playground(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("playground", "Run a temporary cluster on this machine until Ctrl-C")} {
     auto* shards =
         app_.add_option("--primaries", primaries_, "Number of shards")->capture_default_str()->check(CLI::Range{1, 30});
@@ -49,23 +49,23 @@ playground::playground(CLI::App& program)
     app_.footer(
         "Prints one line when all servers are ready: URL valkey://... or URL valkey+sentinel://... Requires the "
         "package valkey-server or valkey-tools.\n\n" +
-        rehearsal::fault_help() + "Example: valkeyxx playground --port 7000 kill-primary user:1");
+        fault_help() + "Example: valkeyxx playground --port 7000 kill-primary user:1");
 }
 
-void playground::run() const {
+void subcommand::run() const {
     if (fault_.empty()) {
         raise_file_limit();  // a proxy has two descriptors for each connection
-        rehearsal::run_playground({.sentinel = sentinel_,
-                                   .shards = primaries_,
-                                   .replicas = replicas_,
-                                   .first_port = port_,
-                                   .proxies = proxies_});
+        run_playground({.sentinel = sentinel_,
+                        .shards = primaries_,
+                        .replicas = replicas_,
+                        .first_port = port_,
+                        .proxies = proxies_});
         return;
     }
-    if (fault_.front() == "help") return write_result(rehearsal::fault_help());
-    rehearsal::check_fault(fault_);
+    if (fault_.front() == "help") return write_result(fault_help());
+    check_fault(fault_);
     const std::uint16_t port = port_ != 0 ? port_ : playground_port_from_environment();
-    write_result(to_line(rehearsal::ask_playground(port, fault_)) + "\n");
+    write_result(to_line(ask_playground(port, fault_)) + "\n");
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::playground

@@ -7,14 +7,14 @@
 
 #include <CLI/App.hpp>
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::playground {
 
-class playground {
+class subcommand {
   public:
     /// Adds the subcommand to the program.
-    explicit playground(CLI::App& program);
-    playground(const playground&) = delete;  // CLI11 keeps pointers to the members
-    playground& operator=(const playground&) = delete;
+    explicit subcommand(CLI::App& program);
+    subcommand(const subcommand&) = delete;  // CLI11 keeps pointers to the members
+    subcommand& operator=(const subcommand&) = delete;
 
     /// Whether the user has chosen this subcommand.
     [[nodiscard]] bool chosen() const { return app_.parsed(); }
@@ -31,4 +31,4 @@ class playground {
     std::vector<std::string> fault_;
 };
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::playground

@@ -9,7 +9,7 @@
 #include "cli/connection/server_replies.hpp"
 #include "cli/prompt/typed_line.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -138,4 +138,4 @@ std::string command_guide::help(word_span topic) const {
     return all.empty() ? "The server has not described " + wanted + "; see https://valkey.io/commands\n" : all;
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

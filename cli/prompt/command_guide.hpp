@@ -9,7 +9,7 @@
 #include "cli/prompt/syntax.hpp"
 #include "cli/prompt/words.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 struct completion {
     std::string addition{};  ///< what all candidates add to the line; with a space if there is only one
@@ -47,4 +47,4 @@ class command_guide {
     std::map<std::string, entry> commands_;  // "GET", "CONFIG", "CONFIG GET"
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -13,7 +13,7 @@
 #include "cli/prompt/made_reply.hpp"
 #include "cli/prompt/setting_commands.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -257,4 +257,4 @@ void conversation::print(const value& reply, word_span words) const {
     write_result(shown(reply, words, choices_.how, choices_.delimiter));
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -10,7 +10,7 @@
 #include "cli/prompt/typed_transaction.hpp"
 #include "cli/prompt/words.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 struct command_outcome {
     bool has_failed = false;
@@ -61,4 +61,4 @@ class conversation {
     command_outcome outcome_;  // of the running command
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

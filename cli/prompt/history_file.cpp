@@ -12,7 +12,7 @@
 
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -83,4 +83,4 @@ void history_file::close() {
     fd_ = -1;
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// Only its owner can read it. Several prompts can use it at once. A failure is reported on stderr, once; after that
 /// the object does nothing.
@@ -32,4 +32,4 @@ class history_file {
     int fd_ = -1;
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

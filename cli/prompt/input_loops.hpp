@@ -3,7 +3,7 @@
 
 #include "cli/prompt/conversation.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// Runs what the user types, until QUIT or the end of the input.
 void run_terminal(conversation& talk);
@@ -16,4 +16,4 @@ struct stdin_rules {
 /// Runs the commands of stdin, and returns whether all have succeeded. Throws std::runtime_error if it cannot go on.
 bool run_stdin(conversation& talk, stdin_rules rules);
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

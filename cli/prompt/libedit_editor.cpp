@@ -23,7 +23,7 @@
 #    include "cli/prompt/typed_line.hpp"
 #endif
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 #ifdef VALKEYXX_HAS_LIBEDIT
 
@@ -269,4 +269,4 @@ std::unique_ptr<line_editor> libedit_editor(terminal& /*keys*/, const command_gu
 
 #endif
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -8,7 +8,7 @@
 #include "cli/prompt/command_guide.hpp"
 #include "cli/prompt/terminal.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 class line_editor {
   public:
@@ -32,4 +32,4 @@ std::unique_ptr<line_editor> libedit_editor(terminal& keys, const command_guide&
 /// Leaves editing to the terminal, and writes the label to stderr.
 std::unique_ptr<line_editor> plain_editor(terminal& keys);
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -16,7 +16,7 @@
 #include "cli/output/text.hpp"
 #include "cli/prompt/made_reply.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -77,4 +77,4 @@ void print_monitored(client& nodes, const run_choices& choices) {
     });
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

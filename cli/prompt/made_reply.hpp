@@ -9,7 +9,7 @@
 
 #include <valkeyxx/value.hpp>
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 inline value scalar_reply(value_kind kind, std::string_view text) {
     const resp::node whole{.at = 0, .size = static_cast<std::uint32_t>(text.size()), .span = 1, .kind = kind};
@@ -36,4 +36,4 @@ inline value array_reply(const std::vector<value>& elements) {
     return value{reply_view{bytes.data(), nodes.data()}};
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

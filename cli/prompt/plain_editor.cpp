@@ -5,7 +5,7 @@
 #include "cli/output/text.hpp"
 #include "cli/prompt/line_editor.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -40,4 +40,4 @@ std::unique_ptr<line_editor> plain_editor(terminal& keys) {
     return std::make_unique<plain_lines>(keys);
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -8,9 +8,9 @@
 #include "cli/output/text.hpp"
 #include "cli/prompt/input_loops.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::prompt {
 
-prompt::prompt(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("prompt", "Run the commands that you type, or the lines of stdin; the default")},
       options_{app_, "Time limit for each command, such as 250ms or 5s (default: 5s)"} {
     app_.add_flag("--force", force_, "Run stdin even if it does not start with a command of the server");
@@ -22,7 +22,7 @@ prompt::prompt(CLI::App& program)
         "Example: valkeyxx -h 127.0.0.1 -p 7000");
 }
 
-int prompt::run() const {
+int subcommand::run() const {
     const bool on_terminal = ::isatty(STDIN_FILENO) != 0;
     if (!on_terminal && !options_.names_server()) {
         throw CLI::ValidationError{
@@ -31,16 +31,16 @@ int prompt::run() const {
     const config settings = options_.settings();
     run_choices choices = options_.choices(settings);
     choices.tells_node = !on_terminal;
-    prompting::conversation talk{settings, choices};
+    conversation talk{settings, choices};
     bool has_worked = true;
     if (on_terminal) {
-        prompting::run_terminal(talk);
+        run_terminal(talk);
     } else {
-        has_worked = prompting::run_stdin(talk, {.is_forced = force_, .stops_at_error = options_.stops_at_error()}) &&
+        has_worked = run_stdin(talk, {.is_forced = force_, .stops_at_error = options_.stops_at_error()}) &&
                      !talk.is_in_transaction();
     }
     if (talk.is_in_transaction()) complain("MULTI without EXEC: the commands after it have not run");
     return has_worked ? 0 : 1;
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::prompt

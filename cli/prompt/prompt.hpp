@@ -5,14 +5,14 @@
 
 #include "cli/exec/run_options.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::prompt {
 
-class prompt {
+class subcommand {
   public:
     /// Adds the subcommand to the program.
-    explicit prompt(CLI::App& program);
-    prompt(const prompt&) = delete;  // CLI11 keeps pointers to the members
-    prompt& operator=(const prompt&) = delete;
+    explicit subcommand(CLI::App& program);
+    subcommand(const subcommand&) = delete;  // CLI11 keeps pointers to the members
+    subcommand& operator=(const subcommand&) = delete;
 
     /// Whether the user has chosen this subcommand.
     [[nodiscard]] bool chosen() const { return app_.parsed(); }
@@ -25,4 +25,4 @@ class prompt {
     bool force_ = false;
 };
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::prompt

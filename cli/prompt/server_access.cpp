@@ -9,7 +9,7 @@
 #include "cli/observation/observation.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 class server_access::node_watch final : public observer {
   public:
@@ -87,4 +87,4 @@ std::optional<endpoint> server_access::last_node() const {
     return watch_->last();
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -7,7 +7,7 @@
 
 #include "cli/exec/command_runner.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// The constructor and the functions that return a client throw `exception`.
 class server_access {
@@ -38,4 +38,4 @@ class server_access {
     bool is_one_node_;  // by --node
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -7,7 +7,7 @@
 
 #include "cli/pipe/command_role.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -74,4 +74,4 @@ config changed_settings(config settings, word_span words) {
     return settings;
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

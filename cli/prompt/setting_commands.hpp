@@ -5,7 +5,7 @@
 
 #include "cli/prompt/words.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// SELECT, AUTH, HELLO with arguments, READONLY, READWRITE, CLIENT SETNAME, NO-EVICT and NO-TOUCH.
 bool changes_settings(word_span words);
@@ -13,4 +13,4 @@ bool changes_settings(word_span words);
 /// The settings after such a command. Throws std::invalid_argument if its arguments are wrong.
 config changed_settings(config settings, word_span words);
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

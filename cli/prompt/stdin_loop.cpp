@@ -13,7 +13,7 @@
 #include "cli/pipe/known_command.hpp"
 #include "cli/prompt/input_loops.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -96,4 +96,4 @@ bool run_stdin(conversation& talk, stdin_rules rules) {
     return has_worked;
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

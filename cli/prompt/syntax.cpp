@@ -10,7 +10,7 @@
 #include "base/same_word.hpp"
 #include "cli/connection/server_replies.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -126,4 +126,4 @@ std::string syntax_text(const syntax& parts) {
     return joined_parts(parts, ' ');
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

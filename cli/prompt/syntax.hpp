@@ -10,7 +10,7 @@
 
 #include <valkeyxx/value.hpp>
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 struct syntax_part {
     enum class kind : std::uint8_t { keyword, placeholder, sequence, choice };
@@ -31,4 +31,4 @@ syntax after_word(const syntax& expected, std::string_view word);
 std::vector<std::string> first_keywords(const syntax& expected);
 std::string syntax_text(const syntax& parts);
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -11,7 +11,7 @@
 #include <csignal>
 #include <system_error>
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -148,4 +148,4 @@ bool terminal::take_interrupt() {
     return true;
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

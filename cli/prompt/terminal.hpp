@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <deque>
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// For a cancel_scope: whether Ctrl-C was pressed since terminal::take_interrupt().
 struct interrupt_token {
@@ -42,4 +42,4 @@ class terminal {
     bool has_ended_ = false;
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

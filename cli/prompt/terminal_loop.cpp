@@ -12,7 +12,7 @@
 #include "cli/prompt/line_editor.hpp"
 #include "cli/prompt/typed_line.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -148,4 +148,4 @@ void run_terminal(conversation& talk) {
     terminal_loop{talk}.run();
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -6,7 +6,7 @@
 
 #include "cli/pipe/command_line.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 namespace {
 
@@ -56,4 +56,4 @@ bool may_have_secret(std::string_view line) {
     return names_secret(searchable(line)) || names_secret(searchable(unescaped));
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -8,7 +8,7 @@
 
 #include "cli/prompt/words.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 class typed_line {
   public:
@@ -33,4 +33,4 @@ class typed_line {
 /// Whether a line, which need not be valid, may contain a password. In doubt it does.
 bool may_have_secret(std::string_view line);
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

@@ -9,7 +9,7 @@
 #include "cli/prompt/made_reply.hpp"
 #include "cli/prompt/setting_commands.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 value typed_transaction::watch(const std::shared_ptr<server_access>& servers, word_span words) {
     const auto request = raw(words);
@@ -118,4 +118,4 @@ value typed_transaction::execute_as_typed(server_access& servers) {
     return own.execute(raw("EXEC"));
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

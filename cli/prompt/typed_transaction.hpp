@@ -14,7 +14,7 @@
 #include "cli/prompt/server_access.hpp"
 #include "cli/prompt/words.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// Commands are kept here until EXEC, since only their keys tell the node. So a lost connection cannot make one of them
 /// run by itself. Functions throw `exception` or std::invalid_argument if the command fails.
@@ -58,4 +58,4 @@ class typed_transaction {
     bool is_spoiled_ = false;
 };
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

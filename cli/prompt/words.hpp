@@ -8,7 +8,7 @@
 
 #include "base/same_word.hpp"
 
-namespace valkeyxx::cli::prompting {
+namespace valkeyxx::cli::prompt {
 
 /// There is at least one, unless a function says otherwise.
 using word_span = std::span<const std::string_view>;
@@ -21,4 +21,4 @@ inline bool is_quit(word_span words) {
     return words.size() == 1 && is_any_of(words[0], {"QUIT", "EXIT"});
 }
 
-}  // namespace valkeyxx::cli::prompting
+}  // namespace valkeyxx::cli::prompt

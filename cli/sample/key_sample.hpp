@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace valkeyxx::cli::sampling {
+namespace valkeyxx::cli::sample {
 
 struct sample_plan {
     bool big = false;
@@ -63,4 +63,4 @@ struct key_sample {
     }
 };
 
-}  // namespace valkeyxx::cli::sampling
+}  // namespace valkeyxx::cli::sample

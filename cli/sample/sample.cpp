@@ -9,23 +9,23 @@
 #include "cli/sample/sample_report.hpp"
 #include "cli/sample/sampler.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::sample {
 
-sample::sample(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("sample", "Find the biggest and the most used keys of all primaries")} {
     app_.footer(
         "Without --hot-keys, it looks for big keys. Ctrl-C prints what it has found so far.\n"
         "Example: valkeyxx sample --big-keys --url valkey://127.0.0.1:7000");
     connection_.add_cluster(app_, "Time limit for each request, such as 250ms or 5s");
     app_.add_flag("--json", json_, "Print one line of JSON");
-    sampling::add_options(app_, keys_, "when all keys are read");
+    add_options(app_, keys_, "when all keys are read");
 }
 
-int sample::run() const {
+int subcommand::run() const {
     const auto settings = connection_.settings();
     const auto servers = survey{settings}.run({.follows_replication = false}, settings.command_timeout);
     std::vector<endpoint> primaries;
-    sampling::key_sample found;
+    key_sample found;
     for (const surveyed_node& node : servers.nodes) {
         const bool is_named_alone = servers.kind == deployment_kind::single_server && servers.nodes.size() == 1;
         if (!is_named_alone && (node.listed.role != node_role::primary || !node.shard)) continue;
@@ -39,11 +39,11 @@ int sample::run() const {
         throw std::runtime_error{"no primary serves keys (see valkeyxx doctor)"};
     auto plan = keys_;
     if (!plan.hot) plan.big = true;
-    found.add(sampling::sample_keys(settings, primaries, plan));
-    write_result(json_ ? sampling::sample_json(found) : sampling::sample_text(found, plan));
+    found.add(sample_keys(settings, primaries, plan));
+    write_result(json_ ? sample_json(found) : sample_text(found, plan));
     for (const auto& [node, reason] : found.failures) complain(("keys of " + node + " are left out: ").append(reason));
     if (!found.unfinished.empty()) complain("stopped before all keys were read");
     return found.failures.empty() ? 0 : 1;
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::sample

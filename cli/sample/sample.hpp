@@ -6,12 +6,12 @@
 #include "cli/options/connection_options.hpp"
 #include "cli/sample/sample_options.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::sample {
 
-class sample {
+class subcommand {
   public:
     /// Adds the subcommand to the program.
-    explicit sample(CLI::App& program);
+    explicit subcommand(CLI::App& program);
 
     [[nodiscard]] bool chosen() const { return app_.parsed(); }
     /// Returns 0 if no primary has failed. Call this while the program has only one thread.
@@ -20,8 +20,8 @@ class sample {
   private:
     CLI::App& app_;
     connection_options connection_;
-    sampling::sample_plan keys_{};
+    sample_plan keys_{};
     bool json_ = false;
 };
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::sample

@@ -8,7 +8,7 @@
 #include "cli/options/duration.hpp"
 #include "cli/sample/key_sample.hpp"
 
-namespace valkeyxx::cli::sampling {
+namespace valkeyxx::cli::sample {
 
 /// The plan must live as long as the subcommand.
 inline void add_options(CLI::App& app, sample_plan& plan, const std::string& default_time) {
@@ -28,4 +28,4 @@ inline void add_options(CLI::App& app, sample_plan& plan, const std::string& def
         ->type_name("TIME");
 }
 
-}  // namespace valkeyxx::cli::sampling
+}  // namespace valkeyxx::cli::sample

@@ -5,7 +5,7 @@
 #include "cli/output/amounts.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::sampling {
+namespace valkeyxx::cli::sample {
 
 namespace {
 
@@ -65,4 +65,4 @@ std::string sample_json(const key_sample& found) {
            "}\n";
 }
 
-}  // namespace valkeyxx::cli::sampling
+}  // namespace valkeyxx::cli::sample

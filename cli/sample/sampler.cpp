@@ -10,7 +10,7 @@
 #include "cli/connection/server_replies.hpp"
 #include "cli/connection/time_limit.hpp"
 
-namespace valkeyxx::cli::sampling {
+namespace valkeyxx::cli::sample {
 
 namespace {
 
@@ -165,4 +165,4 @@ key_sample sample_keys(const config& settings, std::span<const endpoint> nodes, 
     return all;
 }
 
-}  // namespace valkeyxx::cli::sampling
+}  // namespace valkeyxx::cli::sample

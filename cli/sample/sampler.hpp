@@ -7,9 +7,9 @@
 
 #include "cli/sample/key_sample.hpp"
 
-namespace valkeyxx::cli::sampling {
+namespace valkeyxx::cli::sample {
 
 /// Ends early at SIGINT, SIGTERM or SIGHUP: see signal_wait. Nodes that fail are part of the result.
 key_sample sample_keys(const config& settings, std::span<const endpoint> nodes, const sample_plan& plan);
 
-}  // namespace valkeyxx::cli::sampling
+}  // namespace valkeyxx::cli::sample

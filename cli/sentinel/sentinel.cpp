@@ -23,7 +23,7 @@
 #include "cli/output/text.hpp"
 #include "cli/sentinel/successor_check.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::sentinel {
 
 namespace {
 
@@ -114,7 +114,7 @@ class successor_watch final : public observer {
 
 }  // namespace
 
-sentinel::sentinel(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("sentinel", "Query the sentinels of a service, or start a failover")} {
     app_.require_subcommand(1);
     app_.footer("Example: valkeyxx sentinel --url valkey+sentinel://127.0.0.1:26379/mymaster primary");
@@ -133,7 +133,7 @@ sentinel::sentinel(CLI::App& program)
     }
 }
 
-config sentinel::settings() const {
+config subcommand::settings() const {
     auto settings = connection_.settings();
     if (settings.service.empty()) {
         throw CLI::ValidationError{"no service is given: use --url valkey+sentinel://HOST:PORT/SERVICE"};
@@ -141,20 +141,20 @@ config sentinel::settings() const {
     return settings;
 }
 
-int sentinel::run() const {
+int subcommand::run() const {
     if (primary_->parsed()) return primary();
     if (replicas_->parsed()) return replicas();
     return watch_->parsed() ? watch() : failover();
 }
 
-int sentinel::primary() const {
+int subcommand::primary() const {
     const valkeyxx::sentinel sentinels{settings()};
     const auto at = sentinels.find_primary().text();
     write_result(json_ ? json_line({{"primary", at}}) : to_line(at) + "\n");
     return 0;
 }
 
-int sentinel::replicas() const {
+int subcommand::replicas() const {
     valkeyxx::sentinel sentinels{settings()};
     auto found = sentinels.find_replicas();
     std::sort(found.begin(), found.end());
@@ -168,7 +168,7 @@ int sentinel::replicas() const {
     return 0;
 }
 
-int sentinel::watch() const {
+int subcommand::watch() const {
     auto how = settings();                  // may ask for the password, which a signal ends
     how.reads = read_from::prefer_replica;  // makes the client follow the replicas, too
     signal_wait signals;
@@ -188,7 +188,7 @@ int sentinel::watch() const {
     return 0;
 }
 
-int sentinel::failover() const {
+int subcommand::failover() const {
     auto how = settings();
     const time_limit limit{connection_.has_deadline() ? how.command_timeout : longest_failover};
     valkeyxx::sentinel sentinels{how};
@@ -199,9 +199,7 @@ int sentinel::failover() const {
     watched.watcher = both(how.watcher, successor);
     async_client follower{watched};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
-    if (!force_)
-        successors::require_synced_successor(sentinels, primary, how,
-                                             std::min(longest_successor_check, limit.left() / 4));
+    if (!force_) require_synced_successor(sentinels, primary, how, std::min(longest_successor_check, limit.left() / 4));
     auto start =
         coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());
@@ -212,4 +210,4 @@ int sentinel::failover() const {
     return 0;
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::sentinel

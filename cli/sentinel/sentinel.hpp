@@ -7,14 +7,14 @@
 
 #include "cli/options/connection_options.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::sentinel {
 
-class sentinel {
+class subcommand {
   public:
     /// Adds the subcommand to the program.
-    explicit sentinel(CLI::App& program);
-    sentinel(const sentinel&) = delete;  // CLI11 keeps pointers to the members
-    sentinel& operator=(const sentinel&) = delete;
+    explicit subcommand(CLI::App& program);
+    subcommand(const subcommand&) = delete;  // CLI11 keeps pointers to the members
+    subcommand& operator=(const subcommand&) = delete;
 
     /// Whether the user has chosen this subcommand.
     [[nodiscard]] bool chosen() const { return app_.parsed(); }
@@ -40,4 +40,4 @@ class sentinel {
     bool force_ = false;
 };
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::sentinel

@@ -8,7 +8,7 @@
 #include "cli/connection/time_limit.hpp"
 #include "cli/sentinel/unsynced_successor.hpp"
 
-namespace valkeyxx::cli::successors {
+namespace valkeyxx::cli::sentinel {
 
 namespace {
 
@@ -50,4 +50,4 @@ void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& pri
     }
 }
 
-}  // namespace valkeyxx::cli::successors
+}  // namespace valkeyxx::cli::sentinel

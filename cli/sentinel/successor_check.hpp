@@ -5,7 +5,7 @@
 
 #include <valkeyxx/sentinel.hpp>
 
-namespace valkeyxx::cli::successors {
+namespace valkeyxx::cli::sentinel {
 
 /// Throws std::runtime_error if the sentinel may promote a replica that has never synchronized. What cannot be found
 /// out within `limit` is no reason to throw.
@@ -13,4 +13,4 @@ namespace valkeyxx::cli::successors {
 void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
                               std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::successors
+}  // namespace valkeyxx::cli::sentinel

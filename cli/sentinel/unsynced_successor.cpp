@@ -6,7 +6,7 @@
 
 #include "cli/connection/server_replies.hpp"
 
-namespace valkeyxx::cli::successors {
+namespace valkeyxx::cli::sentinel {
 
 namespace {
 
@@ -119,4 +119,4 @@ const candidate* unsynced_successor(std::span<const candidate> candidates) {
     return found == candidates.end() ? nullptr : &*found;
 }
 
-}  // namespace valkeyxx::cli::successors
+}  // namespace valkeyxx::cli::sentinel

@@ -13,7 +13,7 @@
 
 #include "cli/connection/data_history.hpp"
 
-namespace valkeyxx::cli::successors {
+namespace valkeyxx::cli::sentinel {
 
 /// What a sentinel compares. It takes the lowest priority, and then the highest offset.
 struct standing {
@@ -50,4 +50,4 @@ std::string_view cached_info_of_primary(reply_view cache);
 /// other one beats by both the old and the new news; nullptr if there is none.
 const candidate* unsynced_successor(std::span<const candidate> candidates);
 
-}  // namespace valkeyxx::cli::successors
+}  // namespace valkeyxx::cli::sentinel

@@ -10,7 +10,7 @@
 
 #include "testing/system/socket.hpp"
 
-namespace valkeyxx::cli::native {
+namespace valkeyxx::cli::system {
 
 using testing::unique_fd;
 
@@ -57,4 +57,4 @@ class private_listener {
 /// Empty if this user has no private_listener of that name.
 unique_fd connect_privately(const std::string& name);
 
-}  // namespace valkeyxx::cli::native
+}  // namespace valkeyxx::cli::system

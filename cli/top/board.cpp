@@ -4,7 +4,7 @@
 #include <array>
 #include <map>
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 std::string_view name_of(role one) {
     return std::array{"primary", "replica", "sentinel"}.at(static_cast<std::size_t>(one));
@@ -57,4 +57,4 @@ std::string text_of(figure amount, std::string (*format)(double)) {
     return amount ? format(*amount) : "-";
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

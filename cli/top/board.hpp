@@ -12,7 +12,7 @@
 
 #include "cli/connection/server_replies.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 using role = node_role;
 enum class condition : std::uint8_t {
@@ -99,4 +99,4 @@ struct board {
 /// "-" if it is not known.
 std::string text_of(figure amount, std::string (*format)(double));
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

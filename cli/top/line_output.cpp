@@ -9,7 +9,7 @@
 #include "cli/output/amounts.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 using json = nlohmann::ordered_json;
@@ -147,4 +147,4 @@ std::string latency_json(const board& shown, double time, const std::map<endpoin
     return with_events(std::move(all), shown);
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

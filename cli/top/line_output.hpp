@@ -8,7 +8,7 @@
 #include "cli/bench/latency_histogram.hpp"
 #include "cli/top/board.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 struct ping_tally {
     latency_histogram times{};
@@ -26,4 +26,4 @@ std::string latency_table(const board& shown, const std::map<endpoint, ping_tall
 std::string board_json(const board& shown, double time, bool with_nodes);
 std::string latency_json(const board& shown, double time, const std::map<endpoint, ping_tally>& pings);
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 // A node that ends or starts between the questions at its two addresses causes one miss.
@@ -151,4 +151,4 @@ std::vector<membership::entry> membership::entries() const {
     return all;
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -7,7 +7,7 @@
 
 #include "cli/top/reading.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 /// Each node is believed about itself. The list of nodes is that of one witness, which stays until it fails or another
 /// node knows better: so the list does not alternate while news spreads. Servers without a cluster or sentinels have no
@@ -49,4 +49,4 @@ class membership {
     bool is_cluster_ = false;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

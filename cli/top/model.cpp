@@ -6,7 +6,7 @@
 
 #include "cli/output/slots.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 constexpr std::size_t most_events = 500;
@@ -211,4 +211,4 @@ void model::arrange_rows() {
     }
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -8,7 +8,7 @@
 
 #include "cli/top/slot_ledger.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 class model {
   public:
@@ -41,4 +41,4 @@ class model {
     board board_;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

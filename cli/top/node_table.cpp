@@ -6,7 +6,7 @@
 
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 constexpr int plot_count = 4;
@@ -136,4 +136,4 @@ text_line node_table::line_of(const row& node, bool with_shard) const {
     return line;
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -6,7 +6,7 @@
 
 #include "cli/top/text_line.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 class node_table {
   public:
@@ -39,4 +39,4 @@ class node_table {
     int plot_width_ = 0;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -8,7 +8,7 @@
 #include "cli/common/file_limit.hpp"
 #include "cli/top/probe.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 class poller::worker {
   public:
@@ -140,4 +140,4 @@ std::map<endpoint, ping_tally> poller::round_trips(bool start_again) {
     return all;
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

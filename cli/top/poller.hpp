@@ -12,7 +12,7 @@
 #include "cli/top/line_output.hpp"
 #include "cli/top/reading.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 /// No function waits for a node, nor does the destructor. Not thread-safe.
 class poller {
@@ -44,4 +44,4 @@ class poller {
     std::map<endpoint, std::unique_ptr<worker>> workers_;  // last: they use the others
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -8,7 +8,7 @@
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/server_replies.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 figure amount_in(std::string_view info, std::string_view name) {
@@ -209,4 +209,4 @@ void probe::add_replication(reading& to, const node_visit& seen) const {
         to.others.push_back(member_for({.address = one, .role = role::replica}));
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

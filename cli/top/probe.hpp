@@ -7,7 +7,7 @@
 #include "cli/connection/survey_visit.hpp"
 #include "cli/top/reading.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 struct round_trip {
     std::chrono::nanoseconds took;
@@ -46,4 +46,4 @@ class probe {
     node_link link_;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -12,7 +12,7 @@
 
 #include "cli/top/board.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 using moment = std::chrono::steady_clock::time_point;
 
@@ -56,4 +56,4 @@ struct reading {
     figure offset{};
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -16,7 +16,7 @@
 
 #include "cli/output/show.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 // The alternate screen, without a cursor and without wrapping; and back.
@@ -169,4 +169,4 @@ std::optional<std::string> screen::read_keys() {
     return "";  // Ctrl-Z discards what was typed
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -8,7 +8,7 @@
 #include "cli/common/signal_wait.hpp"
 #include "cli/top/view.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 /// What the environment says of the terminal; nullopt unless stdin and stdout are one that can move its cursor. Call
 /// this while the program has only one thread.
@@ -39,4 +39,4 @@ class screen {
     abilities abilities_;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

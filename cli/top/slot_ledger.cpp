@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 void extend(std::vector<slot_range>& ranges, std::uint16_t slot) {
@@ -75,4 +75,4 @@ slot_ledger::share slot_ledger::share_of(const std::string& id) const {
     return found != shares_.end() ? found->second : share{};
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

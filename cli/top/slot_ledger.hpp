@@ -10,7 +10,7 @@
 
 #include "cli/top/membership.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 class slot_ledger {
   public:
@@ -39,4 +39,4 @@ class slot_ledger {
     std::map<std::string, share> shares_;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

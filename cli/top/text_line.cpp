@@ -6,7 +6,7 @@
 
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 // Without the full block, which would touch the plot above.
@@ -57,4 +57,4 @@ std::string text_line::text(abilities of_terminal) const {
     return current == tone::plain ? all : all + switch_to(tone::plain);
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -7,7 +7,7 @@
 
 #include "cli/top/board.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 struct abilities {
     bool colours = false;
@@ -36,4 +36,4 @@ class text_line {
     std::vector<cell> cells_;
 };
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

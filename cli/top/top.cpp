@@ -11,7 +11,7 @@
 #include "cli/top/screen.hpp"
 #include "cli/top/update_loop.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::top {
 
 namespace {
 
@@ -27,7 +27,7 @@ std::chrono::milliseconds time_between_updates(const std::string& text) {
 
 }  // namespace
 
-top::top(CLI::App& program)
+subcommand::subcommand(CLI::App& program)
     : app_{*program.add_subcommand("top", "Show all nodes live, with their load, failovers and slot moves")} {
     app_.footer(
         "Keys: q quits, the arrows scroll, s sorts, e shows all events. Without a terminal, or with --json, it prints "
@@ -49,20 +49,20 @@ top::top(CLI::App& program)
         ->excludes("--stat", "--latency");
 }
 
-int top::run() const {
+int subcommand::run() const {
     const auto given = [this](const char* option) { return app_.count(option) > 0; };
-    live::top_plan plan{.json = given("--json"), .count = count_};
+    top_plan plan{.json = given("--json"), .count = count_};
     bool once = false;
     if (given("--stat")) {
-        plan.shows = live::subject::totals;
+        plan.shows = subject::totals;
     } else if (given("--latency")) {
-        plan.shows = live::subject::latency;
+        plan.shows = subject::latency;
         once = plan.json || ::isatty(STDOUT_FILENO) == 0;  // as valkey-cli does
     } else if (given("--latency-history")) {
-        plan.shows = live::subject::latency_history;
+        plan.shows = subject::latency_history;
         plan.interval = std::chrono::seconds{15};
     } else {
-        if (!plan.json) plan.terminal = live::terminal_abilities();
+        if (!plan.json) plan.terminal = terminal_abilities();
         once = !plan.terminal && !given("--interval");
     }
     if (once && count_ == 0) plan.count = 1;
@@ -70,8 +70,8 @@ int top::run() const {
     config settings = connection_.settings();
     if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
     settings.connect_timeout = settings.command_timeout;
-    live::run_updates(settings, plan);
+    run_updates(settings, plan);
     return 0;
 }
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::top

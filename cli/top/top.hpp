@@ -8,14 +8,14 @@
 
 #include "cli/options/connection_options.hpp"
 
-namespace valkeyxx::cli {
+namespace valkeyxx::cli::top {
 
-class top {
+class subcommand {
   public:
     /// Adds the subcommand to the program.
-    explicit top(CLI::App& program);
-    top(const top&) = delete;  // CLI11 keeps pointers to the members
-    top& operator=(const top&) = delete;
+    explicit subcommand(CLI::App& program);
+    subcommand(const subcommand&) = delete;  // CLI11 keeps pointers to the members
+    subcommand& operator=(const subcommand&) = delete;
 
     [[nodiscard]] bool chosen() const { return app_.parsed(); }
     /// Returns the exit code. Call this while the program has only one thread. Throws like exec::run.
@@ -28,4 +28,4 @@ class top {
     std::int64_t count_ = 0;
 };
 
-}  // namespace valkeyxx::cli
+}  // namespace valkeyxx::cli::top

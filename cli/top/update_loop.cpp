@@ -11,7 +11,7 @@
 #include "cli/top/poller.hpp"
 #include "cli/top/screen.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 // An update waits so long for the nodes that have just been asked. Later answers are shown with the next one.
@@ -151,4 +151,4 @@ void run_updates(const config& settings, const top_plan& plan) {
     update_loop{settings, plan}.run();
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -9,7 +9,7 @@
 
 #include "cli/top/text_line.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 enum class subject : std::uint8_t { nodes, totals, latency, latency_history };
 
@@ -25,4 +25,4 @@ struct top_plan {
 /// can be read at the start.
 void run_updates(const config& settings, const top_plan& plan);
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

@@ -10,7 +10,7 @@
 #include "cli/output/amounts.hpp"
 #include "cli/top/node_table.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 namespace {
 
 constexpr int unlimited = 100'000;
@@ -198,4 +198,4 @@ std::string to_table(const board& shown) {
     return all;
 }
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

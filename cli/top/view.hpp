@@ -7,7 +7,7 @@
 
 #include "cli/top/text_line.hpp"
 
-namespace valkeyxx::cli::live {
+namespace valkeyxx::cli::top {
 
 struct window {
     int columns = 80;
@@ -38,4 +38,4 @@ class view {
 /// For files and pipes: all nodes and columns without plots, and the new events.
 std::string to_table(const board& shown);
 
-}  // namespace valkeyxx::cli::live
+}  // namespace valkeyxx::cli::top

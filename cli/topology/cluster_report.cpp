@@ -5,7 +5,7 @@
 
 namespace valkeyxx::cli {
 
-namespace reporting {
+namespace cluster_report_detail {
 namespace {
 
 std::string_view info_of(const surveyed_node& node) {
@@ -61,21 +61,21 @@ bool takes_commands(const surveyed_node& node) {
 }
 
 }  // namespace
-}  // namespace reporting
+}  // namespace cluster_report_detail
 
 cluster_report report_of(const survey_result& found) {
     cluster_report report{.of_cluster = found.kind == deployment_kind::cluster};
     for (const surveyed_node& node : found.nodes) {
         if (node.listed.role == node_role::sentinel) continue;
-        report.nodes.push_back(reporting::describe(node, found));
+        report.nodes.push_back(cluster_report_detail::describe(node, found));
         if (!node.visit || !report.nodes.back().is_up) continue;
         for (const slot_range range : node.listed.slots) report.covered_slots += range.last - range.first + 1U;
-        reporting::note_refusals(node.listed, *node.visit, report);
+        cluster_report_detail::note_refusals(node.listed, *node.visit, report);
     }
     if (const auto count = report.remarks.size(); count > 1) {
         report.remarks = {report.remarks.front() + ", nor those of " + std::to_string(count - 1) + " more"};
     }
-    if (std::ranges::none_of(found.nodes, reporting::takes_commands)) {
+    if (std::ranges::none_of(found.nodes, cluster_report_detail::takes_commands)) {
         report.problems.emplace_back(report.of_cluster ? "no node with slots is up" : "the primary is not up");
     }
     return report;

@@ -6,7 +6,7 @@
 #include "cli/doctor/rules/promotion.hpp"
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -100,4 +100,4 @@ void add_advice(const layout& plan, diagnosis& found) {
     if (plan.kind == deployment_kind::service) advise_on_sentinels(plan, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -4,7 +4,7 @@
 #include "cli/doctor/rules/diagnosis.hpp"
 #include "cli/doctor/rules/layout.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// While a primary is missing, only steps that bring one back are given. A step that needs an earlier one to have
 /// spread comes with the next run of doctor.
@@ -24,4 +24,4 @@ void advise_on_sentinels(const layout& plan, diagnosis& found);
 void add_monitor_steps(finding_kind what, const examined_node& sentinel, const endpoint& primary, const fields& service,
                        diagnosis& found);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

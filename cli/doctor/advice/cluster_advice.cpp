@@ -6,7 +6,7 @@
 #include "cli/doctor/advice/advice.hpp"
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -179,4 +179,4 @@ void advise_on_cluster(const layout& plan, diagnosis& found) {
     even_out_slots(plan, **joined, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

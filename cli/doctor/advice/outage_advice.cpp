@@ -7,7 +7,7 @@
 #include "cli/doctor/rules/promotion.hpp"
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -182,4 +182,4 @@ void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

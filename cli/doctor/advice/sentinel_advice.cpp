@@ -6,7 +6,7 @@
 #include "cli/doctor/advice/advice.hpp"
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -114,4 +114,4 @@ void advise_on_sentinels(const layout& plan, diagnosis& found) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

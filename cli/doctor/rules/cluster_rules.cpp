@@ -4,7 +4,7 @@
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -214,4 +214,4 @@ void check_cluster(const layout& plan, diagnosis& found) {
     cluster_check{plan, found}.run();
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,7 +5,7 @@
 
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -115,4 +115,4 @@ void check_contact(const examination& exam, const layout& plan, diagnosis& found
     check_seeds(exam, plan, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

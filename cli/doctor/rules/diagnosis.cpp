@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 void merge_fact(std::vector<evidence>& facts, severity level, const std::string& node, const std::string& text) {
     auto at = std::ranges::find_if(
@@ -39,4 +39,4 @@ severity diagnosis::worst() const {
     return level;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

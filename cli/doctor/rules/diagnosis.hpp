@@ -8,7 +8,7 @@
 
 #include "cli/doctor/rules/finding_kind.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 enum class severity : std::uint8_t {
     ok,
@@ -56,4 +56,4 @@ inline severity critical_if(bool commands_fail) {
     return commands_fail ? severity::critical : severity::warning;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

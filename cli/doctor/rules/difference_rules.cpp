@@ -8,7 +8,7 @@
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -154,4 +154,4 @@ void check_differences(const layout& plan, diagnosis& found) {
     for (const auto& [version, nodes] : with_users) compare_users(nodes, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -12,7 +12,7 @@
 #include "cli/connection/survey.hpp"
 #include "cli/doctor/rules/fields.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 enum class contact : std::uint8_t {
     answers,
@@ -139,4 +139,4 @@ struct examination {
     std::vector<examined_node> nodes{};  ///< those of the URL first. A server may appear under several addresses
 };
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

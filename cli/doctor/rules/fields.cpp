@@ -6,7 +6,7 @@
 
 #include "cli/common/split.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 fields fields::read(std::string_view text, std::string_view separators, char sign) {
     fields all;
@@ -79,4 +79,4 @@ std::vector<std::pair<std::string, std::string>> fields::starting_with(std::stri
     return found;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -9,7 +9,7 @@
 
 #include <valkeyxx/value.hpp>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 class fields {
   public:
@@ -50,4 +50,4 @@ class fields {
     std::vector<entry> entries_;  // by name
 };
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -1,6 +1,6 @@
 #include "cli/doctor/rules/finding_kind.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 description describe(finding_kind what) {
     switch (what) {
@@ -320,4 +320,4 @@ description describe(finding_kind what) {
     return {};
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// In the order of a report: what stops commands, then its consequences, then risks.
 enum class finding_kind : std::uint8_t {
@@ -72,4 +72,4 @@ struct description {
 
 description describe(finding_kind what);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

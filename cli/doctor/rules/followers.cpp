@@ -5,7 +5,7 @@
 #include "cli/connection/data_history.hpp"
 #include "cli/doctor/rules/promotion.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -107,4 +107,4 @@ std::vector<const follower*> first_in_line(const std::vector<follower>& follower
     return first;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

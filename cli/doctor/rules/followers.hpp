@@ -6,7 +6,7 @@
 
 #include "cli/doctor/rules/layout.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 struct follower {
     std::string name{};
@@ -28,4 +28,4 @@ std::vector<follower> followers_of(const shard& one, const layout& plan);
 /// Those among which a failover would choose now, by their offsets.
 std::vector<const follower*> first_in_line(const std::vector<follower>& followers, deployment_kind kind);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

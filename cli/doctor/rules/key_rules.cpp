@@ -3,7 +3,7 @@
 #include "cli/output/amounts.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -19,7 +19,7 @@ std::string short_key(const std::string& key) {
 
 }  // namespace
 
-void check_keys(const sampling::key_sample& sample, diagnosis& found) {
+void check_keys(const sample::key_sample& sample, diagnosis& found) {
     for (const auto& [type, keys] : sample.types) {
         for (const auto& key : keys.biggest) {
             if (key.amount < big_bytes) continue;
@@ -44,4 +44,4 @@ void check_keys(const sampling::key_sample& sample, diagnosis& found) {
         found.not_checked("some keys", node, "the time was over; see --sample-time");
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <functional>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -279,4 +279,4 @@ std::string names_of(std::span<const member> members) {
     return some_of(names);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

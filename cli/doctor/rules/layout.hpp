@@ -10,7 +10,7 @@
 #include "cli/doctor/rules/examination.hpp"
 #include "cli/doctor/rules/phrases.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// The nodes that have some opinion of a member.
 struct witnesses {
@@ -81,4 +81,4 @@ std::unordered_set<std::string_view> ids_known_to(const examined_node& viewer);
 const listed_node* named_primary(const examined_node& viewer);
 std::string names_of(std::span<const member> members);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

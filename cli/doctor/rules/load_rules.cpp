@@ -6,7 +6,7 @@
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -104,4 +104,4 @@ void check_load(const layout& plan, diagnosis& found) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

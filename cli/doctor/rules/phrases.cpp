@@ -4,7 +4,7 @@
 #include <cmath>
 #include <vector>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::string whole(double number) {
     return std::to_string(std::llround(number));
@@ -44,4 +44,4 @@ std::string slots_phrase(const slot_set& slots) {
                               : counted(slots.count(), "slot") + " (" + some_of(ranges) + ")";
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

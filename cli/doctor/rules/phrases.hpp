@@ -9,7 +9,7 @@
 
 #include <valkeyxx/slot.hpp>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 using slot_set = std::bitset<slot_count>;
 
@@ -26,4 +26,4 @@ std::string some_of(std::span<const std::string> names, std::size_t unnamed = 0)
 /// "slot 5", "101 slots (0-99, 200)".
 std::string slots_phrase(const slot_set& slots);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -4,7 +4,7 @@
 
 #include "cli/doctor/rules/rules.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -76,4 +76,4 @@ void check_placement(const layout& plan, diagnosis& found) {
     check_voters(plan, zone_of, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::size_t promise::fewest_confirmations() const {
     return confirmed_by > 0 ? confirmed_by : min_replicas_acknowledging;
@@ -52,4 +52,4 @@ bool promise_verdict::meets(requirement wanted) const {
     return problems.empty() && unchecked.empty() && std::ranges::all_of(shards, is_met);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

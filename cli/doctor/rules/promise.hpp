@@ -13,7 +13,7 @@
 #include "cli/doctor/rules/diagnosis.hpp"
 #include "cli/doctor/rules/promise_problem.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 struct promise {
     std::size_t confirmed_by = 0;
@@ -68,4 +68,4 @@ struct promise_verdict {
     [[nodiscard]] bool meets(requirement wanted) const;
 };
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -4,7 +4,7 @@
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/promotion.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -192,4 +192,4 @@ void judge_followers(const shard_case& at) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -1,6 +1,6 @@
 #include "cli/doctor/rules/promise_problem.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 description describe(promise_problem what) {
     using enum promise_problem;
@@ -85,4 +85,4 @@ description describe(promise_problem what) {
     return {};
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,7 +5,7 @@
 
 #include "cli/doctor/rules/finding_kind.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// In the order of the report.
 enum class promise_problem : std::uint8_t {
@@ -26,4 +26,4 @@ enum class promise_problem : std::uint8_t {
 /// The name is empty for a value beyond the last. A finding's own advice follows this one.
 description describe(promise_problem what);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

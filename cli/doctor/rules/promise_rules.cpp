@@ -4,7 +4,7 @@
 
 #include "cli/doctor/rules/step.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -88,4 +88,4 @@ promise_verdict judge_promise(const promise& made, const layout& plan) {
     return verdict;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

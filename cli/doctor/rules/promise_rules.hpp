@@ -8,7 +8,7 @@
 #include "cli/doctor/rules/layout.hpp"
 #include "cli/doctor/rules/promise.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 promise_verdict judge_promise(const promise& made, const layout& plan);
 
@@ -37,4 +37,4 @@ void judge_followers(const shard_case& at);
 /// The settings and rights at each server that is the primary or can become it.
 void judge_servers(const shard_case& at);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -4,7 +4,7 @@
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -174,4 +174,4 @@ void judge_servers(const shard_case& at) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -6,7 +6,7 @@
 
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::string bar_to_promotion(const member& replica, const member& primary, const layout& plan) {
     const fields& info = replica.info();
@@ -62,4 +62,4 @@ std::string refusal_phrase(const refused_command& refused) {
                                  : ", which their user " + quoted_text(refused.user) + " may not run");
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,7 +5,7 @@
 
 #include "cli/doctor/rules/layout.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Empty if nothing is known that keeps the replica from being promoted.
 std::string bar_to_promotion(const member& replica, const member& primary, const layout& plan);
@@ -16,4 +16,4 @@ const member* newest_replica(const shard& one);
 /// "CONFIG is renamed ...", "the user ... may not run ..."
 std::string refusal_phrase(const refused_command& refused);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

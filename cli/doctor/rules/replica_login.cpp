@@ -5,7 +5,7 @@
 
 #include "cli/doctor/rules/sha256.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -46,4 +46,4 @@ std::string login_problem(const fields& settings, const examined_node& primary) 
     return forbids_replication(rules) ? "its user (masteruser) may not run PSYNC on " + primary.name() : "";
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

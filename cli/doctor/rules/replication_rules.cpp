@@ -12,7 +12,7 @@
 #include "cli/doctor/rules/step.hpp"
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -255,4 +255,4 @@ void check_replication(const layout& plan, diagnosis& found) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -6,7 +6,7 @@
 #include "cli/doctor/rules/step.hpp"
 #include "cli/output/amounts.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -132,4 +132,4 @@ void check_resources(const examined_node& node, diagnosis& found) {
     check_dates(node, found);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -2,7 +2,7 @@
 
 #include "cli/doctor/advice/advice.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 diagnosis diagnose(const examination& exam, const layout& plan) {
     diagnosis found;
@@ -21,4 +21,4 @@ diagnosis diagnose(const examination& exam, const layout& plan) {
     return found;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

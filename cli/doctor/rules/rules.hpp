@@ -6,7 +6,7 @@
 #include "cli/doctor/rules/layout.hpp"
 #include "cli/sample/key_sample.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// Applies the rules below, except check_keys(), and adds the advice.
 diagnosis diagnose(const examination& exam, const layout& plan);
@@ -25,6 +25,6 @@ void check_sentinels(const layout& plan, diagnosis& found);
 void check_placement(const layout& plan, diagnosis& found);
 /// Settings, users and versions.
 void check_differences(const layout& plan, diagnosis& found);
-void check_keys(const sampling::key_sample& sample, diagnosis& found);
+void check_keys(const sample::key_sample& sample, diagnosis& found);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -6,7 +6,7 @@
 
 #include "cli/doctor/rules/promotion.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -106,4 +106,4 @@ void check_sentinels(const layout& plan, diagnosis& found) {
     }
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -7,7 +7,7 @@
 
 #include "base/hex.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::optional<std::string> sha256_text(std::string_view data) {
     std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
@@ -15,4 +15,4 @@ std::optional<std::string> sha256_text(std::string_view data) {
     return base::hex_of_all(digest);
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 /// SHA-256, as 64 hexadecimal digits in lower case; nullopt without OpenSSL.
 std::optional<std::string> sha256_text(std::string_view data);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

@@ -7,7 +7,7 @@
 #include "cli/doctor/rules/examination.hpp"
 #include "cli/output/text.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 inline std::string step_at(const examined_node& node, const std::vector<std::string>& words) {
     std::string line =
@@ -24,4 +24,4 @@ inline std::string cluster_step_at(const examined_node& node, const std::string&
            node.valkey_cli_login.options;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

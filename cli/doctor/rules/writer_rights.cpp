@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 namespace {
 
@@ -67,4 +67,4 @@ writer_rights read_rights(const promise& made, std::span<const result<value>> re
     return rights;
 }
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

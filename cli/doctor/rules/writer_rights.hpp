@@ -7,7 +7,7 @@
 #include "cli/doctor/rules/examination.hpp"
 #include "cli/doctor/rules/promise.hpp"
 
-namespace valkeyxx::cli::health {
+namespace valkeyxx::cli::doctor {
 
 std::vector<question> rights_questions(const promise& made);
 /// @param replies  one for each of these questions
@@ -17,4 +17,4 @@ writer_rights read_rights(const promise& made, std::span<const result<value>> re
 /// The order of a user's ACL rules is not known here, so this is true only if it does not matter.
 bool allows_everything(const std::set<std::string>& rules);
 
-}  // namespace valkeyxx::cli::health
+}  // namespace valkeyxx::cli::doctor

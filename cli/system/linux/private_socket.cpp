@@ -10,7 +10,7 @@
 #include "cli/system/native.hpp"
 #include "testing/system/native.hpp"
 
-namespace valkeyxx::cli::native {
+namespace valkeyxx::cli::system {
 
 namespace {
 
@@ -50,4 +50,4 @@ unique_fd connect_privately(const std::string& name) {
     return if_of_same_user(abstract_socket(name, ::connect));
 }
 
-}  // namespace valkeyxx::cli::native
+}  // namespace valkeyxx::cli::system

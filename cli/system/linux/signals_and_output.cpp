@@ -11,7 +11,7 @@
 
 #include "cli/system/native.hpp"
 
-namespace valkeyxx::cli::native {
+namespace valkeyxx::cli::system {
 
 namespace {
 
@@ -51,4 +51,4 @@ void wake_punctually() {
     ::prctl(PR_SET_TIMERSLACK, 1UL);
 }
 
-}  // namespace valkeyxx::cli::native
+}  // namespace valkeyxx::cli::system

@@ -10,7 +10,7 @@
 #include "testing/system/native.hpp"
 #include "testing/system/temp_dir.hpp"
 
-namespace valkeyxx::cli::native {
+namespace valkeyxx::cli::system {
 
 namespace {
 
@@ -52,4 +52,4 @@ unique_fd connect_privately(const std::string& name) {
     return {};
 }
 
-}  // namespace valkeyxx::cli::native
+}  // namespace valkeyxx::cli::system

@@ -11,7 +11,7 @@
 
 #include "cli/system/native.hpp"
 
-namespace valkeyxx::cli::native {
+namespace valkeyxx::cli::system {
 
 namespace {
 
@@ -50,4 +50,4 @@ ssize_t write_to_stdout(std::string_view text) {
 
 void wake_punctually() {}
 
-}  // namespace valkeyxx::cli::native
+}  // namespace valkeyxx::cli::system

@@ -563,7 +563,7 @@ INSTANTIATE_TEST_SUITE_P(fault, cli_advice, ::testing::ValuesIn(chosen_trials())
 
 // consult() checks the advice and the steps that depend on the state in the same way.
 TEST(cli_advice_faults, exist_for_each_finding_with_commands) {
-    using namespace valkeyxx::cli::health;
+    using namespace valkeyxx::cli::doctor;
     const auto all = all_trials();
     for (int i = 0;; ++i) {
         const description about = describe(static_cast<finding_kind>(i));

@@ -11,7 +11,7 @@
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 
-namespace valkeyxx::cli::health::doctor_promise_test {
+namespace valkeyxx::cli::doctor::doctor_promise_test {
 
 namespace {
 
@@ -254,4 +254,4 @@ TEST(doctor_promise, odd_replies_reach_the_terminal_only_as_text) {
 
 }  // namespace
 
-}  // namespace valkeyxx::cli::health::doctor_promise_test
+}  // namespace valkeyxx::cli::doctor::doctor_promise_test

@@ -8,7 +8,7 @@
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/doctor/step_login.hpp"
 
-namespace valkeyxx::cli::health::doctor_rules_test {
+namespace valkeyxx::cli::doctor::doctor_rules_test {
 
 namespace {
 
@@ -236,4 +236,4 @@ TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters)
 
 }  // namespace
 
-}  // namespace valkeyxx::cli::health::doctor_rules_test
+}  // namespace valkeyxx::cli::doctor::doctor_rules_test

@@ -24,11 +24,11 @@ TEST(pasted_text, patterns_match_as_those_of_a_server) {
 TEST(pasted_text, the_prompt_reads_a_quoted_name_back_and_refuses_a_shortened_one) {
     for (int byte = 0; byte < 256; ++byte) {
         const std::string name{'x', static_cast<char>(byte), ' ', '"', static_cast<char>(byte)};
-        const prompting::typed_line line{"UNLINK " + quoted_text(name)};
+        const prompt::typed_line line{"UNLINK " + quoted_text(name)};
         ASSERT_EQ(line.words().size(), 2U);
         EXPECT_EQ(line.words()[1], name);
     }
-    EXPECT_NE(prompting::typed_line{R"(UNLINK "x"...)"}.flaw(), "");
+    EXPECT_NE(prompt::typed_line{R"(UNLINK "x"...)"}.flaw(), "");
 }
 
 TEST(pasted_text, a_word_of_a_step_is_one_word_for_the_shell) {

@@ -18,7 +18,7 @@ namespace valkeyxx::testing::prompt_test {
 
 namespace {
 
-using namespace cli::prompting;
+using namespace cli::prompt;
 
 TEST(prompt_history, leaves_out_each_command_that_can_carry_a_password) {
     for (const char* line : {"AUTH x",

@@ -7,7 +7,7 @@
 #include "cli/top/model.hpp"
 #include "cli/top/view.hpp"
 
-namespace valkeyxx::cli::live::top_test {
+namespace valkeyxx::cli::top::top_test {
 namespace {
 
 using texts = std::vector<std::string>;
@@ -273,4 +273,4 @@ TEST(amounts, have_three_digits) {
 }
 
 }  // namespace
-}  // namespace valkeyxx::cli::live::top_test
+}  // namespace valkeyxx::cli::top::top_test

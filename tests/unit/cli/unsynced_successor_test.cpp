@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace valkeyxx::cli::successors::unsynced_successor_test {
+namespace valkeyxx::cli::sentinel::unsynced_successor_test {
 
 namespace {
 
@@ -113,4 +113,4 @@ TEST(unsynced_successor, is_compared_with_the_last_info_that_the_sentinel_has_of
 
 }  // namespace
 
-}  // namespace valkeyxx::cli::successors::unsynced_successor_test
+}  // namespace valkeyxx::cli::sentinel::unsynced_successor_test

@@ -1,4 +1,4 @@
-#include "cli/options/habits.hpp"
+#include "cli/habits/habits.hpp"
 
 #include <algorithm>
 #include <array>
