@@ -79,8 +79,8 @@ bool named_server::is_unlisted(std::string_view name) {
 std::string named_server::note_on_kept(std::span<const std::string_view> words) const {
     const auto group = implied_nodes(words);
     if (!group || is_alone() || (!settings_.cluster && group->to() != target::where::all_nodes)) return "";
-    const char* why = role_ == standing::unknown ? ", which does not tell if it has slots (that needs +cluster|myid)"
-                                                 : ", which is no primary with slots";
+    const char* why =
+        role_ == standing::unknown ? ", which does not tell if it has slots" : ", which is no primary with slots";
     return encoded_command{words}.name() + " reached only " + name_.address.text() +
            (sets_own_setting(words, name_.is_exact) ? ", since a setting is its own" : why) +
            "; for the other nodes too, use " +

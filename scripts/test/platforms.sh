@@ -78,19 +78,30 @@ no_tls() {
     unit_tests
 }
 
+cross_options=()  # further ones for CMake
+
 # only_compiled SYSTEM PROCESSOR TARGET_OF_ZIG TARGET_OF_OPENSSL [OPTION OF OPENSSL...]
 only_compiled() {
     step "$name: toolchain" zig_toolchain "${@:1:3}"
     step "$name: OpenSSL" add_openssl_source "${@:4}" AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
-    configure_cross -O0 -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF
+    configure_cross -O0 -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF \
+        "${cross_options[@]}"
     build build valkeyxx_cli
     # There is no libedit to link, so its user is compiled with this machine's header.
     step "$name: libedit" "$work/bin/c++" -std=c++20 -Wall -Wextra -Werror -DVALKEYXX_HAS_LIBEDIT -I{include,src,.} \
         -isystem "$work/prefix/include" -c cli/prompt/libedit_editor.cpp -o "$work/libedit_editor.o"
 }
 
-# zig lacks the headers of CommonCrypto.
-macos() { only_compiled Darwin arm64 aarch64-macos darwin64-arm64-cc CPPFLAGS=-DOPENSSL_NO_APPLE_CRYPTO_RANDOM; }
+# zig lacks the headers of CommonCrypto. It has the header of the system's libiconv, but nothing to link: a text stub,
+# as in Apple's SDK, says what that library exports.
+macos() {
+    mkdir -p "$work/prefix/lib"
+    printf '%s\n' '--- !tapi-tbd' 'tbd-version: 4' 'targets: [ arm64-macos ]' "install-name: '/usr/lib/libiconv.2.dylib'" \
+        'exports:' '  - targets: [ arm64-macos ]' '    symbols: [ _iconv, _iconv_close, _iconv_open ]' '...' \
+        >"$work/prefix/lib/libiconv.tbd"
+    cross_options=(-DIconv_LIBRARY="$work/prefix/lib/libiconv.tbd" -DIconv_INCLUDE_DIR="$work/prefix/include")
+    only_compiled Darwin arm64 aarch64-macos darwin64-arm64-cc CPPFLAGS=-DOPENSSL_NO_APPLE_CRYPTO_RANDOM
+}
 freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd BSD-x86_64; }
 
 aarch64() {

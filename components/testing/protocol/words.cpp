@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/same_word.hpp"
+
 #include <valkeyxx/print.hpp>
 
 namespace valkeyxx::testing {
@@ -10,15 +12,6 @@ namespace {
 
 constexpr std::size_t most_shown_bytes = 200;
 constexpr std::size_t most_shown_words = 40;
-
-char upper_letter(char c) {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-}
-
-bool is_word(std::string_view word, std::string_view upper) {
-    return std::equal(word.begin(), word.end(), upper.begin(), upper.end(),
-                      [](char a, char b) { return upper_letter(a) == b; });
-}
 
 // The script that removes a large reply from the record of an exactly-once write.
 bool trims_record(const command_words& words) {
@@ -31,15 +24,15 @@ bool trims_record(const command_words& words) {
 
 std::string in_upper_case(std::string_view word) {
     std::string upper{word};
-    std::transform(upper.begin(), upper.end(), upper.begin(), upper_letter);
+    std::transform(upper.begin(), upper.end(), upper.begin(), ascii_upper);
     return upper;
 }
 
 bool is_any_of(const command_words& words, std::initializer_list<std::string_view> names) {
     return !words.empty() && std::any_of(names.begin(), names.end(), [&words](std::string_view name) {
         const auto blank = name.find(' ');
-        if (!is_word(words[0], name.substr(0, blank))) return false;
-        return blank == std::string_view::npos || (words.size() > 1 && is_word(words[1], name.substr(blank + 1)));
+        if (!same_word(words[0], name.substr(0, blank))) return false;
+        return blank == std::string_view::npos || (words.size() > 1 && same_word(words[1], name.substr(blank + 1)));
     });
 }
 
