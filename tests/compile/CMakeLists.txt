@@ -62,8 +62,8 @@ set_tests_properties(structure.view_of_reply PROPERTIES LABELS structure TIMEOUT
 valkeyxx_structure_test(unreadable_types ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I${PROJECT_SOURCE_DIR}/include
   ${CMAKE_CURRENT_SOURCE_DIR}/unreadable_types.cpp)
 set_tests_properties(structure.unreadable_types PROPERTIES PASS_REGULAR_EXPRESSION
-  "no reply can be read as this type.*cannot be read by position.*has only values.*cannot be a field.*\
-cannot be read by position.*reads a vector of bytes.*reads a vector of bytes")
+  "no reply can be read as this type.*cannot be read by position.*has only values.*cannot be read by position.*\
+reads a vector of bytes.*reads a vector of bytes.*cannot be a field")
 
 set(tested_decision ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -Werror -I${PROJECT_SOURCE_DIR}/include
   ${CMAKE_CURRENT_SOURCE_DIR}/tested_decision.cpp)

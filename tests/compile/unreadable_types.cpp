@@ -39,8 +39,8 @@ struct valkeyxx::reply_to<std::vector<Octet>> {
 auto no_codec = decode<std::chrono::sys_days>({});
 auto names_by_position = commands::hgetall("k").as<plain>();
 auto values_by_name = commands::hmget("k", "numbers").as<named>();
-auto member_without_codec = write_hash("k", named{});
 auto name_and_value_by_position = commands::hgetall("k").as<reading>();
 auto bytes_of_a_reply = decode<std::vector<std::byte>>({});
 auto stored_bytes = from_stored<std::vector<std::uint8_t>>("");
+auto member_without_codec = write_hash("k", named{});
 // NOLINTEND(misc-use-internal-linkage)
