@@ -36,7 +36,7 @@ FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "t
             "tests/simulation/")
 # Units whose names are known to collide with those of others.
 ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compile/coming_from/",
-         "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp")
+         "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp", "bench/replicas.cpp")
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
 PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
@@ -261,8 +261,9 @@ def check_in_parts(batch: list[Unit], errors: list[Finding], wanted: set[str], f
         return findings
     findings += check([unit for unit in batch if unit not in apart], wanted, folder)
     if not any(finding.is_compile_error for finding in findings):
-        print("note: files were read twice, since their names collide. To save that time, change the name, or add the "
-              f"file to ALONE in scripts/check/tidy.py. The first collision: {errors[0].text.partition(' [clang-')[0]}")
+        print(f"note: the batch of {batch[0].files[0]} was read twice, since names collide. To save that time, change "
+              "the name, or add the file to ALONE in scripts/check/tidy.py. The first collision:",
+              errors[0].text.partition(" [clang-")[0])
     return findings
 
 

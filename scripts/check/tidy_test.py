@@ -119,7 +119,7 @@ class Tidy(unittest.TestCase):
     def test_files_whose_names_collide_are_checked_apart(self):
         self.source("src/one.cpp", CLEAN)
         self.source("src/two.cpp", CLEAN)
-        self.expect(0, "their names collide")
+        self.expect(0, "since names collide")
         self.write("src/one.cpp", CLEAN + FAULT)
         self.write("src/two.cpp", CLEAN + FAULT)
         self.expect(1, f"one.cpp:2:11: {NAMING}", f"two.cpp:2:11: {NAMING}")
