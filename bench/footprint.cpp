@@ -154,7 +154,6 @@ constexpr std::array features{
     feature{"a blocking command", "", blocking_commands},
     feature{"a session", "", sessions},
     feature{"a shard channel", "", shard_channels},
-    feature{"the same, pushes=shared", "pushes=shared", shard_channels},
     feature{"a cached read", "cache=yes", cached_reads},
     feature{"values of 100 kB", "", large_values<100'000>},
     feature{"values of 1 MB", "", large_values<1'000'000>},

@@ -50,14 +50,6 @@ enum class retry_pauses : std::uint8_t {
     doubling,      ///< twice the last pause
 };
 
-/// The connections on which Pub/Sub messages arrive.
-enum class push_connection : std::uint8_t {
-    own,  ///< connections of their own, one to each node that is needed
-    /// the connections of the commands, so many messages delay replies. This needs RESP3, and has no effect with
-    /// servers that mix messages into replies: those before 7.2, and some releases of Valkey 9.
-    shared,
-};
-
 /// What happens to a command that exceeds the limits on unfinished commands.
 enum class full_policy : std::uint8_t {
     fail,  ///< the command fails at once with `queue_full`
@@ -374,10 +366,6 @@ struct config {
     /// docs/pubsub.md#notice-missed-messages. At least 2 ms.
     /// URL: subscription_timeout
     std::chrono::milliseconds subscription_timeout{2000};
-    /// The connections on which Pub/Sub messages arrive. A subscriber with `overflow::wait` or use_node() always has
-    /// connections of its own.
-    /// URL: pushes=own|shared
-    push_connection pushes = push_connection::own;
 
     /// Receives events: connections, redirects, changes of the topology and more. See observer.hpp.
     std::shared_ptr<observer> watcher = {};

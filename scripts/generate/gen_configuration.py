@@ -45,7 +45,7 @@ GROUPS = {
     "replicas": "replicas max_staleness read_own_writes availability_zone",
     "sentinel": """service sentinel_username sentinel_password sentinel_credentials sentinel_tls
         sentinel_connect_timeout sentinel_command_timeout min_other_sentinels sentinel_events shared_sentinels""",
-    "pubsub": "subscription_timeout pushes channels_by_slot",
+    "pubsub": "subscription_timeout channels_by_slot",
     "cache": """cache cache.enabled cache.max_bytes cache.max_entry_bytes cache.longest_ttl cache.max_silence
         cache.check_interval
         cache.eviction cache.commands cache.excluded_commands cache.key_prefixes cache.excluded_key_prefixes

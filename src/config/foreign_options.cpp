@@ -144,7 +144,7 @@ constexpr auto no_pool = "all threads share one connection to each node"sv;
 constexpr auto bytes = "strings are sent and returned as bytes"sv;
 constexpr auto by_repeat = "repeat and max_retries control retries"sv;
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 13> without_counterpart{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 14> without_counterpart{{
     {"decode_responses", bytes},
     {"encoding", bytes},
     {"health_check_interval", "ping_interval says when idle connections are checked"},
@@ -154,6 +154,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> without_
     {"min_idle_conns", no_pool},
     {"pool_size", no_pool},
     {"pool_timeout", no_pool},
+    {"pushes", "messages always have their own connections"},
     {"retry_on_error", by_repeat},
     {"retry_on_timeout", by_repeat},
     {"socket_keepalive", "it is on by default; tcp_keepalive=0s turns it off"},

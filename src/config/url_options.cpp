@@ -109,11 +109,6 @@ bool take_pauses(config& c, std::string_view text) {
     return found != pauses.end();
 }
 
-bool take_pushes(config& c, std::string_view text) {
-    c.pushes = text == "own" ? push_connection::own : push_connection::shared;
-    return text == "own" || text == "shared";
-}
-
 bool take_when_down(config& c, std::string_view text) {
     c.when_down = text == "fail" ? down_policy::fail : down_policy::wait;
     return text == "fail" || text == "wait";
@@ -310,7 +305,6 @@ constexpr std::array ours{
     option{"protocol", "2 or 3", take_protocol},
     option{"proxy", "socks5://host:port or http://host:port, if required with user:password@ before the host",
            take_proxy},
-    option{"pushes", "own or shared", take_pushes},
     option{"read_from", "primary, prefer_replica, round_robin, random, lowest_latency or same_zone", take_readers},
     option{"read_own_writes", yes_or_no, take_flag<&config::read_own_writes>},
     option{"refresh_every", a_duration, take_duration<&config::refresh_every>},

@@ -26,13 +26,6 @@ class server_version {
 
     /// Whether the server may write an invalidation into the middle of a reply, such as that to EXEC.
     [[nodiscard]] bool misplaces_invalidations() const noexcept { return is_before({7, 0, 5}); }
-    /// The same for a message that the command itself causes, with PUBLISH or by a keyspace notification.
-    /// Some releases of Valkey 9 do so with one of 16 KiB (https://github.com/valkey-io/valkey/issues/4231). With
-    /// extended-redis-compatibility, every Valkey reports 7.2.4.
-    [[nodiscard]] bool misplaces_messages() const noexcept {
-        return is_before({7, 2, 0}) || is_within({9, 0, 0}, {9, 0, 5}) || is_within({9, 1, 0}, {9, 1, 1}) ||
-               numbers_ == numbers{7, 2, 4};
-    }
     [[nodiscard]] bool lacks_eval_ro() const noexcept { return is_before({7, 0, 0}); }
     /// Whether a primary may keep writes paused for ten seconds, although CLUSTER FAILOVER has ended.
     [[nodiscard]] bool stays_paused_after_failover() const noexcept { return is_before({7, 0, 0}); }

@@ -245,11 +245,9 @@ void expect_own_replies(vk::client& c) {
 }
 
 // The server refuses the subscriptions, with an error and the reply to a PING for each. They arrive when the subscriber
-// has gone, and before the reply to GET.
+// has gone.
 void subscribe_in_vain(const std::string& url) {
-    vk::config sharing = settings(url);
-    sharing.pushes = vk::push_connection::shared;
-    vk::client c{sharing};
+    vk::client c{settings(url)};
     check(c);
     counts = true;
     attempt("subscriptions", [&] {
@@ -260,11 +258,9 @@ void subscribe_in_vain(const std::string& url) {
     expect_own_replies(c);
 }
 
-// The server refuses the subscription. So there are two replies before that to GET: the error, and that to a PING.
+// The server refuses the subscription. So there are two replies: the error, and that to a PING.
 void be_refused(const std::string& url) {
-    vk::config sharing = settings(url);
-    sharing.pushes = vk::push_connection::shared;
-    vk::cluster c{sharing};
+    vk::cluster c{settings(url)};
     check(c);
     std::optional<vk::subscriber> feed;
     counts = true;
@@ -282,10 +278,9 @@ void subscribe_slowly(const std::string& url) {
             require(why != vk::errc::protocol_error, "replies were taken for those to later commands");
         }
     } watcher;
-    vk::config sharing = settings(url);
-    sharing.pushes = vk::push_connection::shared;
-    sharing.watcher = std::shared_ptr<vk::observer>{std::shared_ptr<void>{}, &watcher};
-    vk::client c{sharing};
+    vk::config watched = settings(url);
+    watched.watcher = std::shared_ptr<vk::observer>{std::shared_ptr<void>{}, &watcher};
+    vk::client c{watched};
     check(c);
     counts = true;
     attempt("subscriptions", [&] {

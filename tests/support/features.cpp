@@ -66,7 +66,6 @@ constexpr auto feature_table = std::to_array<server_feature>({
     {"cluster-ping-interval", since(7, 2), since(7, 2)},
     {"IDs and times in ACL LOG", since(7, 2), since(7, 2)},
     {"inactive times of consumers", since(7, 2), since(7, 2)},
-    {"shared pushes", since(7, 2), since(7, 2)},
     {"TLS ports in a cluster without tls-cluster", since(7, 2), since(7, 2)},
     {"WAITAOF", since(7, 2), since(7, 2)},
     {"ZRANK WITHSCORE", since(7, 2), since(7, 2)},

@@ -292,12 +292,6 @@ void connection::ask_replicas(std::string_view bytes) {
 }
 
 void connection::say(std::string_view bytes) {
-    if (writer_.transactions().is_in_first()) [[unlikely]] {
-        writer_.transactions().after_first([this, later = std::string{bytes}] { say(later); });
-        return;
-    }
-    // For the requests that follow: submit() does not check a connection that has something to write.
-    if (!is_listener_only()) ask_if_unchecked(io::clock::now());
     out_.reserve(1);
     out_.add_own(bytes, protocol::entry_kind::listener);
     mark();
@@ -310,7 +304,8 @@ void connection::probe(std::string_view key) {
         });
         return;
     }
-    ask_if_unchecked(io::clock::now());  // as in say()
+    // For the requests that follow: submit() does not check a connection that has something to write.
+    ask_if_unchecked(io::clock::now());
     tracking_.probe(key);
 }
 
@@ -428,7 +423,7 @@ void connection::became_ready() {
         give_back(base::brief_error(errc::client_closed, "the replica was not checked since it has been connected"));
     }
     if (!queue_.is_parked()) write_queued();
-    pushes_.tell_ready(protocol());
+    pushes_.tell_ready();
     context_.exclusive_listener().connect_over(node_);
 }
 
@@ -481,17 +476,11 @@ void connection::end_for_renewal() noexcept {
     const auto self = shared_from_this();
     record_.tell_failure(why, ended_by::client, connector_, io::clock::now());
     dial_again();
-    pushes_.tell_lost(why);
 }
 
 // The commands that came meanwhile return to the engine, which keeps their order. Reads from a replica have none: they
 // stay here, as does what is only for this node.
 void connection::greet_again() {
-    if (has_listener()) {  // it has come meanwhile, and would miss messages
-        queue_.unpark(parked_by::lone_question);
-        unpark(parked_by::greeting);
-        return;
-    }
     if (!reading_only_) give_back(base::brief_error(errc::client_closed, repeats_handshake));
     dial_again();
 }

@@ -446,13 +446,13 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     // --- for push listeners ---
 
-    /// nullptr removes the listener. The connection is kept while it has one.
-    /// @param dedicated  the connection has no other users. Its loss is only reported to the listener, and says nothing
-    ///                   about the node
-    void set_listener(push_listener* who, bool dedicated) noexcept { pushes_.set_listener(who, dedicated); }
+    /// For a new connection, which then has no other users. Its loss is only reported to the listener, and says nothing
+    /// about the node. nullptr removes the listener before the connection is closed.
+    void set_listener(push_listener* who) noexcept { pushes_.set_listener(who); }
     [[nodiscard]] bool has_listener() const noexcept { return pushes_.has_listener(); }
     /// Whether its listener is no monitor.
     [[nodiscard]] bool has_subscriptions() noexcept { return has_listener() && pushes_.listener().subscribes(); }
+    /// Also after the listener was removed.
     [[nodiscard]] bool is_listener_only() const noexcept { return pushes_.is_dedicated(); }
     /// Connects now, unless the connection is ready or connecting.
     void open() {

@@ -9,8 +9,8 @@ namespace valkeyxx::clients {
 /// Receives everything on a connection that is no reply to a request. Called under the engine's lock.
 class push_listener {
   public:
-    /// The connection is ready and uses version `protocol` of RESP.
-    virtual void on_ready(int protocol) noexcept = 0;
+    /// The connection is ready.
+    virtual void on_ready() noexcept = 0;
     /// The connection was lost, or could not be made.
     virtual void on_lost(const error& why) noexcept = 0;
     /// There was a sign of life: see protocol::liveness. If it was a message, on_push() follows.

@@ -292,7 +292,7 @@ void single_server_updater::drop_questions() {
         connection* const own = is_done && q->query && q->at != search::present_server
                                     ? engine_.nodes().shared_connection(q->query->node())
                                     : nullptr;
-        if (own != nullptr && own->backlog() == 0 && !own->has_listener() && !engine_.nodes().needed(*own)) {
+        if (own != nullptr && own->backlog() == 0 && !engine_.nodes().needed(*own)) {
             own->unused() ? own->close() : own->fail(error{errc::client_closed, "its question has had no reply"});
         }
         q = is_done ? questions_.erase(q) : std::next(q);

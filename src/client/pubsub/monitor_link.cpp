@@ -33,7 +33,7 @@ monitor_link::~monitor_link() {
 void monitor_link::detach() noexcept {
     timer_queue::remove(*this);
     if (!connection_) return;
-    connection_->set_listener(nullptr, true);
+    connection_->set_listener(nullptr);
     hub_.owner().nodes().forget(*connection_);
     if (connection_->is_read_directly()) {
         // The thread that reads it notices the end.
@@ -51,7 +51,7 @@ void monitor_link::open() {
     if (connection_ && connection_->reading() != reading) detach();
     if (!connection_) {
         connection_ = e.nodes().new_link(node_);
-        connection_->set_listener(this, true);
+        connection_->set_listener(this);
     }
     state_ = state::opening;
     connection_->open();
@@ -73,7 +73,7 @@ void monitor_link::ask() {
     say(monitor_bytes);
 }
 
-void monitor_link::on_ready(int /*protocol*/) noexcept {
+void monitor_link::on_ready() noexcept {
     try {
         ask();
     } catch (const std::bad_alloc&) {

@@ -43,7 +43,7 @@ class monitor_link final : private push_listener, private timed {
     void detach() noexcept;
     void ask();
     void say(std::string_view bytes);
-    void on_ready(int protocol) noexcept override;
+    void on_ready() noexcept override;
     void on_lost(const error& why) noexcept override;
     void on_life() noexcept override {}
     void on_ping_due() override;

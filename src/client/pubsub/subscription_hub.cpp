@@ -34,8 +34,7 @@ error refusal_of(std::string_view text, const endpoint& by) noexcept {
 
 }  // namespace
 
-subscription_hub::subscription_hub(engine& e, bool shared, const std::optional<endpoint>& home)
-    : engine_{e}, shared_{shared}, named_home_{home} {
+subscription_hub::subscription_hub(engine& e, const std::optional<endpoint>& home) : engine_{e}, named_home_{home} {
     subscriptions_.set_one_server(e.one_shard() && !e.is_undecided());  // what fits a cluster fits one server, too
     subscriptions_.set_by_slot(e.settings().channels_by_slot);
     if (home) subscriptions_.stay_at(*home);
@@ -217,7 +216,7 @@ void subscription_hub::node_answers(routing::node_id node) noexcept {
 
 void subscription_hub::collect_own_connections(std::vector<connection*>& into) const {
     for (const auto& [node, link] : links_) {
-        if (link->on() != nullptr && link->on()->is_listener_only()) into.push_back(link->on());
+        if (link->on() != nullptr) into.push_back(link->on());
     }
 }
 
@@ -288,11 +287,9 @@ void subscription_hub::begin_anew_soon() noexcept {
 }
 
 void subscription_hub::begin_anew() noexcept {
-    for (const auto& [node, link] : links_) link->give_up();
+    for (const auto& [node, link] : links_) link->close();
     begins_anew_ = false;  // not earlier: the end of a connection must not open links meanwhile
     subscriptions_.begin_anew();
-    paused_ = true;  // links may have missed the end of a pause
-    resume();
 }
 
 void subscription_hub::perform(const subscriptions::step& s) {
@@ -300,7 +297,7 @@ void subscription_hub::perform(const subscriptions::step& s) {
         case act::open: {
             auto link = links_.find(s.node);
             if (link == links_.end()) {
-                link = links_.emplace(s.node, std::make_unique<subscription_link>(*this, s.node, shared_)).first;
+                link = links_.emplace(s.node, std::make_unique<subscription_link>(*this, s.node)).first;
             }
             link->second->open();
             break;

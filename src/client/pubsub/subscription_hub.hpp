@@ -28,9 +28,8 @@ class subscription_hub final : public message_source, private timed {
     using scope = features::subscriptions::scope;
     using item_id = features::subscriptions::item_id;
 
-    /// @param shared  messages arrive on the connections that commands use
-    /// @param home    the node for channels without a slot; nullopt: any
-    subscription_hub(engine& e, bool shared, const std::optional<endpoint>& home = {});
+    /// @param home  the node for channels without a slot; nullopt: any
+    explicit subscription_hub(engine& e, const std::optional<endpoint>& home = {});
     ~subscription_hub() override;
 
     [[nodiscard]] engine& owner() noexcept { return engine_; }
@@ -146,7 +145,6 @@ class subscription_hub final : public message_source, private timed {
     void on_due(io::time_point now) noexcept override;
 
     engine& engine_;
-    bool shared_;
     std::optional<endpoint> named_home_;
     features::subscriptions subscriptions_;
     std::unordered_map<routing::node_id, std::unique_ptr<subscription_link>> links_;

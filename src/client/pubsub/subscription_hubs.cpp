@@ -24,10 +24,10 @@ std::shared_ptr<subscriber_queue> subscription_hubs::subscriber(const subscriber
         // All its functions report the fork.
         return std::make_shared<subscriber_queue>(engine_, none, options, waiting_threads);
     if (options.when_full == overflow::wait) {
-        return subscriber(std::make_unique<subscription_hub>(engine_, false), options, waiting_threads);
+        return subscriber(std::make_unique<subscription_hub>(engine_), options, waiting_threads);
     }
     if (!common_) {
-        common_ = std::make_unique<subscription_hub>(engine_, engine_.settings().pushes == push_connection::shared);
+        common_ = std::make_unique<subscription_hub>(engine_);
         if (why_no_map_) common_->no_map(*why_no_map_);
     }
     return queue_at(*common_, options, waiting_threads);
@@ -61,7 +61,7 @@ std::shared_ptr<subscriber_queue> subscription_hubs::queue_at(message_source& hu
 
 void subscription_hubs::use_node(subscriber_queue& subscriber, const endpoint& node) {
     message_source* const before = subscriber.hub();
-    auto made = std::make_unique<subscription_hub>(engine_, false, node);
+    auto made = std::make_unique<subscription_hub>(engine_, node);
     subscription_hub& hub = *made;
     if (why_no_map_) hub.no_map(*why_no_map_);
     own_.push_back(std::move(made));

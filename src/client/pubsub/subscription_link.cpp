@@ -1,9 +1,9 @@
 #include "client/pubsub/subscription_link.hpp"
 
 #include <array>
-#include <new>
+#include <cassert>
+#include <utility>
 
-#include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/pubsub/subscription_hub.hpp"
 #include "features/pubsub/subscription_push.hpp"
@@ -22,36 +22,21 @@ constexpr std::array unsubscribe_verbs{"UNSUBSCRIBE"sv, "PUNSUBSCRIBE"sv, "SUNSU
 
 }  // namespace
 
-subscription_link::subscription_link(subscription_hub& hub, routing::node_id node, bool shared)
-    : hub_{hub}, node_{node}, shared_{shared} {}
+subscription_link::subscription_link(subscription_hub& hub, routing::node_id node) : hub_{hub}, node_{node} {}
 
 subscription_link::~subscription_link() {
     detach();
 }
 
-void subscription_link::attach() {
-    engine& e = hub_.owner();
-    if (shared_) {
-        connection_ = e.nodes().connection_to(node_).shared_from_this();
-        connection_->set_listener(this, false);
-    } else {
-        connection_ = e.nodes().new_link(node_);
-        connection_->set_listener(this, true);
-    }
-}
-
 void subscription_link::detach() noexcept {
-    due_ = 0;
     if (!connection_) return;
-    connection_->set_listener(nullptr, !shared_);
-    if (!shared_) {
-        hub_.owner().nodes().forget(*connection_);
-        if (connection_->is_read_directly()) {
-            connection_->fail(
-                error{errc::client_closed, "the last subscriber has left"});  // the reading thread notices this
-        } else {
-            connection_->close();
-        }
+    connection_->set_listener(nullptr);
+    hub_.owner().nodes().forget(*connection_);
+    if (connection_->is_read_directly()) {
+        // The thread that reads it notices the end.
+        connection_->fail(error{errc::client_closed, "the last subscriber has left"});
+    } else {
+        connection_->close();
     }
     connection_.reset();
 }
@@ -60,60 +45,33 @@ void subscription_link::open() {
     engine& e = hub_.owner();
     // An ordinary connection of a service accepts only the primary. The node may have another role than before.
     const bool reading = e.uses_sentinel() && e.router().is_replica(node_);
-    if (connection_ && !shared_ && connection_->reading() != reading) detach();
-    if (!connection_) attach();
+    if (connection_ && connection_->reading() != reading) detach();
+    if (!connection_) {
+        connection_ = e.nodes().new_link(node_);
+        connection_->set_listener(this);
+    }
+    assert(!connection_->ready());
     state_ = state::opening;
     silent_ = is_at_wrong_server_ = false;
-    if (!connection_->ready()) {
-        connection_->open();
-    } else if (connection_->awaits_renewal()) {
-        is_at_wrong_server_ = true;  // on_lost() follows, and the next attempt gets a new connection
-    } else {
-        on_ready(connection_->protocol());
-    }
-}
-
-void subscription_link::give_up() noexcept {
-    state_ = state::closed;
-    if (shared_ && connection_ && due_ != 0) {
-        connection_->fail(base::brief_error(errc::connection_lost, "closed, since there was no memory"));
-    }
-    close();
+    connection_->open();
 }
 
 void subscription_link::close() noexcept {
     state_ = state::closed;
-    // Commands need a paused connection to be read again. Not here, since one of its replies may be on the call stack.
-    if (!shared_ || !connection_ || !connection_->paused()) detach();
+    detach();
 }
 
 void subscription_link::resume() {
-    if (!connection_) return;
-    connection_->resume();
-    if (shared_ && state_ == state::closed) detach();
+    if (connection_) connection_->resume();
 }
 
-void subscription_link::on_ready(int protocol) noexcept {
-    if (state_ != state::opening) return;  // the connection is shared, and was opened for other users
-    // Replies and messages cannot be told apart.
-    if (shared_ && (protocol < 3 || connection_->server().misplaces_messages())) {
-        detach();
-        shared_ = false;
-        try {
-            open();
-        } catch (const std::bad_alloc&) {
-            on_lost(base::brief_error(errc::cannot_connect, "there is not enough memory for a connection"));
-        }
-        return;
-    }
+void subscription_link::on_ready() noexcept {
     state_ = state::ready;
     heard_ = io::clock::now();
     hub_.ready(*this);
 }
 
 void subscription_link::on_lost(const error& why) noexcept {
-    // Commands may restore the connection when no subscription needs it any more.
-    if (shared_) detach();
     if (state_ == state::closed) return;
     const bool was_ready = std::exchange(state_, state::closed) == state::ready;
     hub_.lost(*this, was_ready && !silent_ && why.which() != errc::cannot_connect, why);
@@ -147,7 +105,6 @@ void subscription_link::ask_for_role() {
 
 void subscription_link::ask(std::string_view bytes) {
     connection_->say(bytes);
-    ++due_;
     hub_.pinged(*this);
 }
 
@@ -160,11 +117,10 @@ void subscription_link::say(bool subscribe, channel_kind kind, const std::vector
     resp::append_command(bytes_, words);
     bytes_ += encoded_ping;
     connection_->say(bytes_);
-    ++due_;
 }
 
 bool subscription_link::is_push(reply_view reply) const noexcept {
-    if (reply.kind() != value_kind::array || shared_ || reply.size() < 3) return false;
+    if (reply.kind() != value_kind::array || reply.size() < 3) return false;
     const std::string_view word = reply[0].text();
     return word.ends_with("message") || word.ends_with("subscribe");
 }
@@ -188,9 +144,7 @@ bool subscription_link::on_push(reply_view reply) {
 
 bool subscription_link::on_reply(reply_view reply) noexcept {
     if (reply.kind() == value_kind::map && topology::says_replica(reply)) hub_.at_replica(*this);
-    const bool last = hub_.replied(*this, reply.is_error() ? std::optional{reply.text()} : std::nullopt);
-    if (last && due_ != 0) --due_;  // 0: the link has left the connection
-    return last;
+    return hub_.replied(*this, reply.is_error() ? std::optional{reply.text()} : std::nullopt);
 }
 
 }  // namespace valkeyxx::clients

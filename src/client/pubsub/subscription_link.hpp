@@ -1,7 +1,6 @@
-// A connection to one node that carries messages.
+// A connection to one node that carries messages, and no commands of users.
 #pragma once
 
-#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -17,19 +16,14 @@ class subscription_hub;
 
 class subscription_link final : private push_listener {
   public:
-    /// @param shared  use the connection for commands, if it uses RESP3
-    subscription_link(subscription_hub& hub, routing::node_id node, bool shared);
+    subscription_link(subscription_hub& hub, routing::node_id node);
     subscription_link(const subscription_link&) = delete;
     subscription_link& operator=(const subscription_link&) = delete;
     ~subscription_link();
 
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     void open();
-    /// If the connection is paused and shared, the link keeps it until resume().
     void close() noexcept;
-    /// The same if it is not known any more what the link has said. If replies to that are still to come, a shared
-    /// connection ends, too: they could not be told from those to later commands. No reply may be on the call stack.
-    void give_up() noexcept;
     /// Whether the link can carry messages.
     [[nodiscard]] bool ready() const noexcept { return state_ == state::ready; }
     [[nodiscard]] bool opening() const noexcept { return state_ == state::opening; }
@@ -50,17 +44,16 @@ class subscription_link final : private push_listener {
     [[nodiscard]] bool is_at_wrong_server() const noexcept { return is_at_wrong_server_; }
     /// Requires ready().
     void pause() noexcept { connection_->pause(); }
-    /// Ends the pause, if there is one. Also for links that were closed during it. No reply may be on the call stack.
+    /// Ends the pause, if there is one. No reply may be on the call stack.
     void resume();
 
   private:
     enum class state : std::uint8_t { closed, opening, ready };
 
     void ask(std::string_view bytes);
-    void attach();
     void detach() noexcept;
 
-    void on_ready(int protocol) noexcept override;
+    void on_ready() noexcept override;
     void on_lost(const error& why) noexcept override;
     void on_life() noexcept override;
     [[nodiscard]] bool is_push(reply_view reply) const noexcept override;
@@ -73,11 +66,9 @@ class subscription_link final : private push_listener {
 
     subscription_hub& hub_;
     routing::node_id node_;
-    bool shared_;
     bool silent_ = false;  // since the last call of on_silence()
     bool is_at_wrong_server_ = false;
     state state_ = state::closed;
-    std::size_t due_ = 0;  // replies to commands of say() and ping()
     io::time_point heard_{};
     io::time_point sure_{};
     std::shared_ptr<connection> connection_;

@@ -167,10 +167,8 @@ TYPED_TEST(cache_of, a_silent_server_is_not_believed_for_long) {
     poll_until("the server to answer", [&] { return read_cached(other, "k") == "v"; });
 }
 
-TYPED_TEST(cache_of, works_along_with_messages_on_the_same_connection) {
-    config c = caching();
-    c.pushes = push_connection::shared;
-    TypeParam other{c};
+TYPED_TEST(cache_of, works_along_with_a_subscriber) {
+    TypeParam other{caching()};
     auto feed = other.subscriber();
     feed.subscribe("news");
     if constexpr (std::is_same_v<TypeParam, async_client>) {

@@ -177,39 +177,18 @@ subscriber subscribed(client& c) {
 TEST(push_above_the_limits, with_a_message_costs_no_command_its_reply) {
     const std::string message =
         resp::push({resp::bulk("message"), resp::bulk("news"), resp::bulk(std::string(200'000, 'm'))});
-    fake_server peer{fake_server::connection_handler{[&](int connection, const fake_server::request& r) -> answer {
-        if (auto said = answer_subscriber(r)) return *std::move(said);
-        return (connection == 0 ? message : std::string{}) + resp::bulk("v");
-    }}};
-    config settings = with_low_limits(peer);
-    settings.pushes = push_connection::shared;
-    client c{settings};
-    const subscriber feed = subscribed(c);
-    EXPECT_EQ(c.execute(get("k")), "v");
-}
-
-// The subscriber leaves after its connection was lost, which then serves commands alone.
-TEST(reply_above_the_limits, costs_one_command_where_there_was_a_subscriber) {
     fake_server peer{fake_server::handler{[](const fake_server::request& r) -> answer {
         if (auto said = answer_subscriber(r)) return *std::move(said);
-        return resp::bulk(r.at(1) == "large" ? std::string(200'000, 'x') : "v");
+        return resp::bulk("v");
     }}};
-    config settings = with_low_limits(peer);
-    settings.pushes = push_connection::shared;
-    client c{settings};
-    {
-        const subscriber feed = subscribed(c);
-        peer.close_all();
-    }
+    client c{with_low_limits(peer)};
+    subscriber feed = subscribed(c);
+    peer.broadcast(message);
+    poll_until("the gap", [&] {
+        const auto event = feed.next(std::chrono::milliseconds{10});
+        return event && event->what == message_kind::gap;
+    });
     EXPECT_EQ(c.execute(get("k")), "v");
-    const int accepted = peer.accepted();
-    pipeline batch;
-    const auto large = batch.add(get("large"));
-    const auto after = batch.add(get("k"));
-    const auto done = c.execute(batch);
-    EXPECT_EQ(done[large].error(), errc::protocol_error);
-    EXPECT_EQ(done[after].value(), "v");
-    EXPECT_EQ(peer.accepted(), accepted);
 }
 
 INSTANTIATE_TEST_SUITE_P(, reply_limit, ::testing::Values(2, 3),

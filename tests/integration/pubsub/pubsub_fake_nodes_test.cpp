@@ -316,36 +316,6 @@ TEST(pubsub_fake_nodes, handler_of_many_messages_is_not_called_after_the_client_
     EXPECT_EQ(late, 0);
 }
 
-// The client keeps the link to a node for one second after the last subscription there has ended. Here it closes it
-// while it does not read because of the other node's messages.
-TEST(pubsub_fake_nodes, commands_go_on_at_a_node_that_was_left_while_reading_was_paused) {
-    fake_node busy{listened_to};
-    fake_node left{[](const request& r) { return is_command(r, "GET") ? answer{resp::bulk("v")} : listened_to(r); }};
-    share_slots(busy, left);
-    config settings = config_of(busy);
-    settings.pushes = push_connection::shared;
-    async_cluster c{settings};
-    constexpr std::size_t most = 45'000;
-    constexpr std::size_t all = most + 10;
-    async_subscriber feed = c.subscriber({.max_messages = most, .events = false});
-    const std::string flooded = channel_in(false, "flooded");
-    const std::string ended = channel_in(true, "ended");
-    feed.ssubscribe(flooded, ended);
-    feed.ready(asio::use_future).get();
-    std::string messages;  // made first: the pause has to begin within a second after the subscription has ended
-    for (std::size_t i = 0; i < all; ++i) {
-        messages += resp::push({resp::bulk("smessage"), resp::bulk(flooded), resp::bulk("x")});
-    }
-    feed.sunsubscribe(ended);
-    feed.ping(asio::use_future).get();  // the node has confirmed it
-    busy.server().broadcast(messages);
-    poll_until("a full queue", [&] { return feed.statistics().queued == most; });
-    // The client stops reading for 100 ms, and for 50 us more with each message that is taken: longer than a second.
-    for (int i = 0; i < 21'000; ++i) static_cast<void>(feed.try_next());
-    poll_until("the end of the pause", [&] { return feed.statistics().messages == all; });
-    EXPECT_EQ(c.execute(commands::get(channel_in(true, "k")), asio::use_future).get(), "v");
-}
-
 /// Two nodes with one half of the slots each, and a shard channel at each of them.
 struct two_shards {
     two_shards() { share_slots(lower, upper); }

@@ -124,9 +124,8 @@ TEST_P(pubsub_fault, dead_connection_is_noticed_within_the_configured_time) {
     EXPECT_EQ(next(feed), "message c x");
 }
 
-TEST_P(pubsub_fault, server_that_is_busy_with_a_command_keeps_the_connection_that_both_share) {
+TEST_P(pubsub_fault, subscriber_that_leaves_a_busy_server_costs_no_command_its_reply) {
     config c = settings_of_one();
-    c.pushes = push_connection::shared;
     c.subscription_timeout = stretched(1s);
     client of_one{c};
     auto feed = of_one.subscriber();
@@ -136,10 +135,6 @@ TEST_P(pubsub_fault, server_that_is_busy_with_a_command_keeps_the_connection_tha
     one().admin()({"CLIENT", "PAUSE", std::to_string(stretched(3s).count()), "ALL"});  // as during a long script
     const auto done = of_one.try_execute(incr("busy"));
     EXPECT_TRUE(done) << done.error();
-    if (GetParam() == 3 && server_has("shared pushes")) {  // otherwise, the subscription has its own connection
-        one().admin()({"PUBLISH", "c", "x"});
-        EXPECT_EQ(next(feed), "message c x");
-    }
     of_one.execute(del("busy"));
 }
 

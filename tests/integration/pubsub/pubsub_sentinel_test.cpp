@@ -194,10 +194,8 @@ TEST(pubsub_sentinel_kinds, patterns_and_keys_are_told_of_by_the_new_primary) {
     }
 }
 
-// The connections of commands break when the old primary is left; messages come by those of the new one.
-TEST(pubsub_sentinel_kinds, shared_connections_follow_too) {
-    config c = settings(3);
-    c.pushes = push_connection::shared;
+TEST(pubsub_sentinel_kinds, messages_and_commands_of_a_client_meet_at_the_new_primary) {
+    const config c = settings(3);
     client waiting{c};
     auto feed = waiting.subscriber();
     feed.subscribe("news");

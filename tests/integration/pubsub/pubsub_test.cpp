@@ -215,30 +215,24 @@ TEST_P(pubsub, commands_of_the_same_client_go_on) {
     for (int i = 0; i < 200; ++i) ASSERT_EQ(next(feed), "channel c " + std::to_string(i));
 }
 
-TEST_P(pubsub, messages_can_share_the_connection_of_commands) {
+TEST_P(pubsub, commands_do_not_use_the_connections_of_messages) {
     SKIP_WITHOUT("sharded Pub/Sub");
-    config c = settings();
-    c.pushes = push_connection::shared;
-    const auto shared = made(c);
-    auto feed = shared->subscriber();
-    const auto channels = channels_of_all_shards("shared");
+    const auto both = made(settings());
+    auto feed = both->subscriber();
+    const auto channels = channels_of_all_shards("both");
     feed.ssubscribe(channels);
     feed.psubscribe("p*");
     ASSERT_TRUE(feed.ready());
     next(feed, 4);
-    const auto before = shared->statistics().connects;
     for (int i = 0; i < 50; ++i) {
         for (const auto& name : channels) {
-            EXPECT_EQ(shared->execute(spublish(name, std::to_string(i))), 1);
+            EXPECT_EQ(both->execute(spublish(name, std::to_string(i))), 1);
             EXPECT_EQ(next(feed), "shard " + name + " " + std::to_string(i));
-            EXPECT_EQ(shared->execute(incr("n" + name)), i + 1);
+            EXPECT_EQ(both->execute(incr("n" + name)), i + 1);
         }
     }
-    for (const auto& name : channels) shared->execute(del("n" + name));
-    if (c.protocol == 3) {
-        EXPECT_EQ(before, shared->statistics().connects);
-        EXPECT_LE(shared->statistics().connects, clustered() ? 3U : 1U);
-    }
+    for (const auto& name : channels) both->execute(del("n" + name));
+    EXPECT_GE(both->statistics().connects, clustered() ? 6U : 2U) << "two for each primary";
     feed.sunsubscribe();
     texts ends;
     for (const auto& name : channels) ends.push_back("unsubscribed " + name);

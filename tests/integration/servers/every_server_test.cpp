@@ -55,7 +55,6 @@ TEST_P(every_server, invalidation_does_not_shift_replies) {
 }
 
 TEST_P(every_server, message_to_itself_does_not_shift_replies) {
-    if (GetParam() == 3) settings.pushes = push_connection::shared;
     client db{settings};
     auto news = db.subscriber();
     news.subscribe("news");

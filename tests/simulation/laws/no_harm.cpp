@@ -26,19 +26,6 @@ bool has_run_too_early(const failed_call& f, const sighting& run) {
            });
 }
 
-// With pushes=shared, the client stops reading for a while when the messages before the reply fill a subscriber's
-// queue.
-bool is_behind_full_queue(const failed_call& f, const sighting& run) {
-    const subscriber_options& queue = f.run.plan.queue;
-    if (f.run.settings().pushes != push_connection::shared || queue.when_full == overflow::wait) return false;
-    const auto is_ahead = [&](const call_record& r) {
-        const sighting* const sent = r.publishes() ? r.last_run() : nullptr;
-        return sent != nullptr && (sent->subscribed_at & set_of(run.by->index())) != 0 &&
-               sent->when >= f.call.started && sent->when <= run.when;
-    };
-    return std::cmp_greater_equal(std::ranges::count_if(f.run.calls.all(), is_ahead), queue.max_messages);
-}
-
 bool reply_was_there(const failed_call& f) {
     const bool gave_up = f.call.failed_with(errc::timed_out) || f.call.failed_with(errc::connection_lost);
     const bool is_one_request = f.call.how == way::alone && !f.call.is_keyless() && f.call.what != verb::cached_read;
@@ -49,7 +36,7 @@ bool reply_was_there(const failed_call& f) {
     if (arrived && f.run.history.was_disconnected_at(f.ended) && f.run.history.readable_from(*arrived) == f.ended)
         return false;
     return arrived && *arrived < f.ended && run->refusal.empty() && run == &f.call.seen.back() &&
-           !has_run_too_early(f, *run) && !is_behind_full_queue(f, *run);
+           !has_run_too_early(f, *run);
 }
 
 // The end of the stalls and pauses that delay a command from `since` on. At the latest, the end of the failed call.

@@ -66,10 +66,8 @@ SCENARIO(a_burst, is_taken_whole_by_a_handler) {
     expect_all_taken(feed);
 }
 
-SCENARIO(a_burst, that_is_not_taken_holds_up_its_connection_for_100_ms) {
-    config settings = servers.settings();
-    settings.pushes = push_connection::shared;
-    async_client c{settings};
+SCENARIO(a_burst, that_is_not_taken_holds_up_no_command) {
+    async_client c{servers.settings()};
     auto idle = c.subscriber(small);
     auto working = c.subscriber(small);
     working.listen([this](const message& /*m*/) { ++taken; });
@@ -78,7 +76,7 @@ SCENARIO(a_burst, that_is_not_taken_holds_up_its_connection_for_100_ms) {
     send();
     const auto read = start(c, get("k"));
     EXPECT_EQ(ending_of(read.get()), "ok");
-    EXPECT_LE(read.took(), 110ms);
+    EXPECT_LE(read.took(), 10ms);
     expect_all_taken(working);
     EXPECT_EQ(idle.statistics().queued, small.max_messages);
     EXPECT_EQ(idle.statistics().dropped, size - small.max_messages);

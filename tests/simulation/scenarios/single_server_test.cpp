@@ -61,24 +61,6 @@ SCENARIO_FOR(single_server, that_is_a_replica_with_an_unusable_primary_is_left_w
     EXPECT_EQ(ping_primaries(), "ok");
 }
 
-// While the address in the REDIRECT is of no use, the client keeps asking the former primary for its role.
-SCENARIO(single_server, gets_no_subscription_on_a_connection_that_is_about_to_be_replaced) {
-    hide_addresses();
-    former.set_round_trip(200ms);
-    async_client c{settings("pushes=shared")};
-    async_subscriber feed = c.subscriber();
-    feed.subscribe("news");
-    pass(2s);
-    fail_over();
-    const auto write = start(c, set("k", "1").within(20s));
-    pass(3s);
-    former.forget_commands();
-    lead_url_to(successor);
-    write.get().value();
-    pass_until("the move", [this] { return successor.count_of("SUBSCRIBE") != 0; });
-    EXPECT_EQ(former.count_of("SUBSCRIBE"), 0);
-}
-
 // The network keeps a write on the connection to the address in the REDIRECT. When that connection has ended, the
 // client finds that the URL leads to the same server, and uses that address.
 struct another_address : single_server {
@@ -409,7 +391,7 @@ SCENARIO(single_server, that_was_replaced_while_it_hung_has_no_write_reported_as
 }
 
 SCENARIO_FOR(single_server, keeps_its_subscribers_until_the_url_leaves_it, const std::string& options, "",
-             "pushes=shared", "protocol=2") {
+             "protocol=2") {
     async_client c{settings(options)};
     async_subscriber feed = c.subscriber();
     feed.subscribe("news");

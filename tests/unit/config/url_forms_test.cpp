@@ -81,6 +81,8 @@ const std::vector<row> refused{
     {{"redis://h?verifyPeer=FULL"}, "option verifyPeer needs TLS"},
     {{"valkey+sentinel://h/service?sentinel_tls=yes"}, "option sentinel_tls needs TLS"},
     {{"redis://h?max_connections=50"}, "there is no option max_connections, leave it out"},
+    {{"valkey://h?pushes=shared", "valkey://h?pushes=own"},
+     "there is no option pushes, leave it out: messages always have their own connections"},
     {{"redis://a:1,redis://b:2"}, "list all hosts in one URL"},
     {{"REDIS_URL=redis://h", "redis-cli -u redis://h"}, "there is text before the URL"},
     {{"redis+sentinel://a//2"}, "the service is missing"},

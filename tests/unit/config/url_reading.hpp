@@ -120,7 +120,6 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"ping_interval", text(c.ping_interval)},
             {"protocol", text(c.protocol)},
             {"proxy", c.proxy.text() + " " + c.proxy.username + ":" + c.proxy.password},
-            {"pushes", text(c.pushes)},
             {"read_from", text(c.reads)},
             {"read_own_writes", text(c.read_own_writes)},
             {"refresh_every", text(c.refresh_every)},

@@ -142,7 +142,6 @@ const std::vector<other_value> other_values{
     {"ping_interval", "7s", "7000 ms"},
     {"proxy", "socks5://ada:pw@bastion:1080", "socks5://bastion:1080 ada:pw"},
     {"protocol", "2", "2"},
-    {"pushes", "shared", "1"},
     {"read_from", "same_zone", "5"},
     {"read_own_writes", "yes", "1"},
     {"refresh_every", "1m", "60000 ms"},

@@ -71,14 +71,10 @@ TEST(server_version, decides_what_may_share_a_connection) {
         EXPECT_TRUE(server_version{text}.misplaces_invalidations()) << text;
     }
     EXPECT_FALSE(server_version{"7.0.15"}.misplaces_invalidations());
-    for (const char* const text : {"7.0.15", "7.2.4", "9.0.0", "9.0.5", "9.1.0", "9.1.1"}) {
-        EXPECT_TRUE(server_version{text}.misplaces_messages()) << text;
-    }
     EXPECT_TRUE(server_version{"6.2.6"}.stays_paused_after_failover());
     EXPECT_FALSE(server_version{"7.0.0"}.stays_paused_after_failover());
-    for (const char* const text :
-         {"7.2.0", "7.2.5", "9.0.6", "9.1.2", "9.2.0", "10.0.0", "8.1.0-rc1", "", "unstable", "0.0.0", "99999999999"}) {
-        EXPECT_FALSE(server_version{text}.misplaces_messages()) << text;
+    for (const char* const text : {"7.2.0", "10.0.0", "8.1.0-rc1", "", "unstable", "0.0.0", "99999999999"}) {
+        EXPECT_FALSE(server_version{text}.misplaces_invalidations()) << text;
     }
 }
 

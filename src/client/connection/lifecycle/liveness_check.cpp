@@ -37,8 +37,8 @@ auto liveness_check::situation(io::clock::duration late) const noexcept -> proto
                                     .interval = interval(),
                                     .late = late,
                                     .patience = context_.connect_timeout_of(owner_.node())};
-    if (owner_.is_listener_only()) s.patience = std::min(s.patience, between_pings());
-    if (owner_.has_listener() && owner_.backlog() == 0) {
+    if (owner_.is_listener_only()) {
+        s.patience = std::min(s.patience, between_pings());
         s.limit = between_pings() - s.interval;
     } else if (has_calls_behind_check()) {
         s.limit = s.patience;

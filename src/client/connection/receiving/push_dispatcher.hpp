@@ -13,17 +13,17 @@ class push_dispatcher {
     push_dispatcher(connection& owner, protocol::multiplexer<request>& mux) noexcept : owner_{owner}, mux_{mux} {}
 
     /// See connection::set_listener().
-    void set_listener(push_listener* who, bool dedicated) noexcept {
+    void set_listener(push_listener* who) noexcept {
         listener_ = who;
-        dedicated_ = dedicated;
+        dedicated_ = true;
     }
     [[nodiscard]] bool has_listener() const noexcept { return listener_ != nullptr; }
     /// Requires has_listener().
     [[nodiscard]] push_listener& listener() const noexcept { return *listener_; }
     [[nodiscard]] bool is_dedicated() const noexcept { return dedicated_; }
 
-    void tell_ready(int protocol) noexcept {
-        if (listener_ != nullptr) listener_->on_ready(protocol);
+    void tell_ready() noexcept {
+        if (listener_ != nullptr) listener_->on_ready();
     }
     void tell_lost(const error& why) noexcept {
         if (listener_ != nullptr) listener_->on_lost(why);
@@ -41,7 +41,7 @@ class push_dispatcher {
     connection& owner_;
     protocol::multiplexer<request>& mux_;
     push_listener* listener_ = nullptr;
-    bool dedicated_ = false;
+    bool dedicated_ = false;    // it has or had a listener
     bool life_untold_ = false;  // data has arrived, and the listener was not notified
 };
 

@@ -247,7 +247,7 @@ void node_health::publishes(const connection& c) {
 }
 
 void node_health::shared_ended(const connection& c) noexcept {
-    if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
+    if (c.has_carried_commands()) engine_.router().status(c.node()).used(io::clock::now());
     hooks::connection_ended(engine_, c);
 }
 
