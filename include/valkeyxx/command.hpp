@@ -141,7 +141,6 @@ class encoded_command {
     /// The command takes effect exactly once; see command::exactly_once().
     void take_effect_once() noexcept {
         options_.set_once(true);
-        if (!facts_.repeatable) options_.set_repeatable(false);  // it would have precedence
         if (facts_.how == handling::ordinary) facts_.how = handling::once;
     }
     /// @param name  identifies the command; must not be empty
@@ -300,8 +299,8 @@ class [[nodiscard]] command {
     ///
     /// Only commands whose reply depends on nothing but their keys can be cached. Others (TTL, SRANDMEMBER, scripts)
     /// fail with `invalid_argument`, and so do all if `ttl` is not positive. Without a cache, in sessions and
-    /// transactions, with a target that names nodes, and for XINFO STREAM, XINFO GROUPS and MEMORY USAGE, cached() has
-    /// no effect. See docs/cache.md.
+    /// transactions, with a target that names nodes, and for XINFO STREAM, XINFO GROUPS and MEMORY USAGE, the server
+    /// always answers. See docs/cache.md.
     [[nodiscard]] command cached(std::chrono::milliseconds ttl) const& { return command{*this}.cached_for(ttl); }
     [[nodiscard]] command cached(std::chrono::milliseconds ttl) && { return std::move(cached_for(ttl)); }
 
@@ -318,8 +317,9 @@ class [[nodiscard]] command {
     [[nodiscard]] command within(std::chrono::milliseconds limit) const& { return command{*this}.limited_to(limit); }
     [[nodiscard]] command within(std::chrono::milliseconds limit) && { return std::move(limited_to(limit)); }
 
-    /// The same command, but answered by these nodes, whatever `config::reads` says. Has no effect on commands that
-    /// write, with cached() or a named exactly_once(), and in a session after its first command. Example:
+    /// The same read, but answered by these nodes, whatever `config::reads` says. Each value allows the primary to
+    /// answer. It does so for commands that write, with cached() or a named exactly_once(), and in a session that is
+    /// connected to it. If a target or session contradicts the value, the read fails with `invalid_argument`. Example:
     /// `get("user:1").read(read_from::prefer_replica)`
     [[nodiscard]] command read(read_from how) const& { return command{*this}.read_by(how); }
     [[nodiscard]] command read(read_from how) && { return std::move(read_by(how)); }
@@ -337,11 +337,10 @@ class [[nodiscard]] command {
     [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) && { return std::move(bounded_by(bound)); }
 
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
-    /// the client only repeats commands for which that is always true (docs/errors.md). Has no effect in
-    /// a session after its first command. Example: `zadd("scores", 7, "ada").repeatable()`
+    /// the client only repeats commands for which that is always true (docs/errors.md). A session repeats
+    /// only its first command. Example: `zadd("scores", 7, "ada").repeatable()`
     ///
-    /// If the command also has exactly_once() with a name, that applies. With exactly_once() without a name, the later
-    /// call decides, but repeatable() always applies to a command that is safe to repeat, such as SET.
+    /// If the command also has exactly_once(), with or without a name, it fails with `invalid_argument`.
     [[nodiscard]] command repeatable() const& { return command{*this}.made_repeatable(); }
     [[nodiscard]] command repeatable() && { return std::move(made_repeatable()); }
 

@@ -98,7 +98,8 @@ struct target_access {
 [[nodiscard]] inline target on_default_node() {
     return target{target::where::default_node};
 }
-/// Any primary or replica, chosen again for each call. For a command with `at_most_stale()`, any primary.
+/// Any primary or replica, chosen again for each call. For a command with `at_most_stale()` or
+/// `read(read_from::primary)`, any primary.
 [[nodiscard]] inline target on_random_node() {
     return target{target::where::random_node};
 }

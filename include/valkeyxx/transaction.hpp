@@ -59,14 +59,11 @@ class transaction {
     /// clear() does not change it.
     void within(std::chrono::milliseconds limit) noexcept { options_.set_within(limit); }
     /// The client may repeat the transaction if its reply is lost: a second run does no harm. clear() does not change
-    /// this. Has no effect if a command has exactly_once().
+    /// this. If the transaction or one of its commands also has exactly_once(), the call fails with `invalid_argument`.
     void repeatable() noexcept { options_.set_repeatable(); }
-    /// The transaction takes effect exactly once, even if its reply is lost; see command::exactly_once(). Of this and
-    /// repeatable(), the later call decides. clear() does not change this.
-    void exactly_once() noexcept {
-        options_.set_once(true);
-        options_.set_repeatable(false);
-    }
+    /// The transaction takes effect exactly once, even if its reply is lost; see command::exactly_once(). It cannot
+    /// also have repeatable(). clear() does not change this.
+    void exactly_once() noexcept { options_.set_once(true); }
     /// The transaction succeeds only when so many replicas have its writes; see command::confirmed_by(). clear() does
     /// not change this.
     void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
@@ -98,7 +95,7 @@ class transaction {
     std::uint8_t stage_ = 0;           // state of routing::repeat_rule
     bool has_writes_ = false;          // to which config::confirmed_by applies
     bool has_once_ = false;            // a command has exactly_once()
-    bool has_bound_ = false;           // a command has at_most_stale()
+    bool needs_primary_ = false;       // a command has at_most_stale() or read(read_from::primary)
     bool guessed_ = false;             // facts_.slot is only inferred
     std::optional<error> impossible_;  // the error that a cluster client returns
 };

@@ -35,21 +35,21 @@ constexpr auto option_rules = std::to_array<option_rule>({
     {call_option::retry, call_way::transaction, option_effect::for_all, ""},
     {call_option::confirmed_by, call_way::transaction, option_effect::refused, "set it for the transaction"},
     {call_option::apart, call_way::transaction, option_effect::refused, "set it for the transaction"},
-    {call_option::cached, call_way::transaction, option_effect::none, ""},
-    {call_option::read, call_way::session, option_effect::honoured, "first command only"},
+    {call_option::cached, call_way::transaction, option_effect::met, ""},
+    {call_option::read, call_way::session, option_effect::honoured, "the first command chooses the node"},
     {call_option::at_most_stale, call_way::session, option_effect::honoured, "refused at a replica"},
     {call_option::repeatable, call_way::session, option_effect::honoured, "first command only"},
     {call_option::exactly_once, call_way::session, option_effect::refused, "send it by the client"},
     {call_option::named_once, call_way::session, option_effect::refused, "send it by the client"},
     {call_option::retry, call_way::session, option_effect::honoured, "first command only"},
-    {call_option::cached, call_way::session, option_effect::none, ""},
-    {call_option::read, call_way::nodes, option_effect::none, ""},
+    {call_option::cached, call_way::session, option_effect::met, ""},
+    {call_option::read, call_way::nodes, option_effect::refused, "leave it out"},
     {call_option::at_most_stale, call_way::nodes, option_effect::honoured, "refused at a replica"},
     {call_option::repeatable, call_way::nodes, option_effect::honoured, "for shards only"},
     {call_option::exactly_once, call_way::nodes, option_effect::refused, "let its keys choose the node"},
     {call_option::named_once, call_way::nodes, option_effect::refused, "let its keys choose the node"},
     {call_option::retry, call_way::nodes, option_effect::honoured, "for shards only"},
-    {call_option::cached, call_way::nodes, option_effect::none, ""},
+    {call_option::cached, call_way::nodes, option_effect::met, ""},
 });
 
 constexpr auto way_names =
@@ -57,19 +57,19 @@ constexpr auto way_names =
                                      "in a command stream", "with a target that names nodes"});
 
 // An option that asks for what happens in any case does not count.
-bool asks_for(call_option option, const detail::call_options& own, const command_facts& command) noexcept {
-    switch (option) {
+bool asks_for(const option_rule& rule, const detail::call_options& own, const command_facts& command) noexcept {
+    switch (rule.option) {
         case call_option::within:
             return own.has_limit();
         case call_option::read:
-            return own.reads_or(read_from::primary) != read_from::primary;
+            return own.reads_or(read_from::primary) != read_from::primary &&
+                   (rule.way == call_way::transaction || command.info->has(command_flags::readonly));
         case call_option::at_most_stale:
             return own.bounded();
         case call_option::repeatable:
             return own.repeatable();
         case call_option::exactly_once:
-            return own.once() && !own.named() && !own.repeatable() && harmful_twice(command) &&
-                   command.how != handling::without_keys;
+            return own.once() && !own.named() && harmful_twice(command) && command.how != handling::without_keys;
         case call_option::named_once:
             return own.named();
         case call_option::retry:
@@ -87,10 +87,26 @@ bool asks_for(call_option option, const detail::call_options& own, const command
 const char* fault_of_values(const detail::call_options& own, const config* client) noexcept {
     static_assert(detail::call_options::most_replicas == 30);
     if (own.has_no_time()) return "the time for within() is not positive";
+    if (own.once() && own.repeatable())
+        return "repeatable() allows a second run, and exactly_once() rules it out: leave one of them out";
     if (own.replicas() > detail::call_options::most_replicas)
         return "the number of replicas for confirmed_by() is not between 0 and 30";
     if (client != nullptr && own.reads_or(client->reads) == read_from::same_zone && client->availability_zone.empty())
         return "read_from::same_zone needs config::availability_zone";
+    return nullptr;
+}
+
+const char* misfit_at_replica(const detail::call_options& own, const command_facts& command) noexcept {
+    if (own.bounded() && command.how == handling::transaction)
+        return "a command has at_most_stale() or read(read_from::primary), but the session is at a replica: use "
+               "another";
+    if (own.bounded()) {
+        return "at_most_stale() needs a choice of nodes, but its target or session is a replica: leave the target out, "
+               "or use on_replica()";
+    }
+    if (own.reads_or(read_from::prefer_replica) == read_from::primary && command.info->has(command_flags::readonly))
+        return "read() asks for the primary, but its target or session is a replica: send it by the client, without a "
+               "target";
     return nullptr;
 }
 
@@ -108,17 +124,13 @@ const char* misfit_of(const detail::call_options& own, const command_facts& comm
     }
     if (own.apart() && asks_for_replicas(command))
         return "it counts the writes of the shared connection, so it cannot run apart(): use confirmed_by()";
-    if (own.bounded() && in.at_replica) {
-        return "at_most_stale() needs a choice of nodes, but its target or session is a replica: leave the target out, "
-               "or use on_replica()";
-    }
-    return nullptr;
+    return in.at_replica ? misfit_at_replica(own, command) : nullptr;
 }
 
 [[gnu::noinline]] std::optional<error> objection_of_way(const detail::call_options& own, const command_facts& command,
                                                         call_way way) {
     for (const option_rule& rule : option_rules) {
-        if (rule.way != way || rule.effect != option_effect::refused || !asks_for(rule.option, own, command)) continue;
+        if (rule.way != way || rule.effect != option_effect::refused || !asks_for(rule, own, command)) continue;
         std::string text{name_of(rule.option)};
         text.append(" cannot be used ").append(way_names[static_cast<std::size_t>(way)]).append(": ").append(rule.note);
         return error{errc::invalid_argument, std::move(text)};

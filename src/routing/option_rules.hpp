@@ -36,7 +36,7 @@ enum class call_way : std::uint8_t {
 enum class option_effect : std::uint8_t {
     honoured,
     for_all,  ///< it is honoured, and applies to the other commands, too
-    none,     ///< it allows something that the client does not do there, or a target has decided already
+    met,      ///< the call fulfils it in any case
     refused,
 };
 
@@ -53,7 +53,8 @@ struct call_setting {
 
 /// False: objection_to() can wait until the session or the nodes are known. That is so for a deadline alone.
 [[nodiscard]] inline bool needs_early_check(const detail::call_options& own) noexcept {
-    return own.has_no_time() || own.has_reads() || own.replicas() != 0 || own.apart();
+    return own.has_no_time() || own.has_reads() || own.replicas() != 0 || own.apart() ||
+           (own.once() && own.repeatable());
 }
 
 /// Why the call is refused before it is sent; nullopt: it is not. Asked again when more of its setting is known.

@@ -50,7 +50,7 @@ void transaction::clear() {
     facts_ = {.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
     entries_.clear();
     sent_ = 0;
-    has_once_ = has_bound_ = false;
+    has_once_ = needs_primary_ = false;
     stage_ = 0;
     has_writes_ = false;
     guessed_ = false;
@@ -85,8 +85,10 @@ void transaction::append(const encoded_command& c) {
     bytes_.resize(bytes_.size() - exec_bytes.size());
     bytes_ += command;
     bytes_ += exec_bytes;
-    has_once_ = has_once_ || c.options().once();
-    has_bound_ = has_bound_ || c.options().bounded();
+    if (c.options().any()) {
+        has_once_ = has_once_ || c.options().once();
+        needs_primary_ = needs_primary_ || c.options().bounded() || c.options().has_reads();
+    }
     if (facts.own_retries) {
         facts_.retries = (facts_.own_retries ? facts_.retries & facts.retries : facts.retries) & 31;
         facts_.own_retries = true;

@@ -32,7 +32,7 @@ class call_options {
         nodes_ = static_cast<std::uint8_t>(reads() | stored << reads_bits);
         set(no_replicas, count == 0);
     }
-    constexpr void set_repeatable(bool yes = true) noexcept { set(repeats, yes); }
+    constexpr void set_repeatable() noexcept { set(repeats, true); }
     constexpr void set_apart(bool yes = true) noexcept { set(own_connection, yes); }
     /// Only notes that the command needs attention: `command_facts` or `caller_memory` has the details.
     constexpr void set_special(bool yes) noexcept { set(special, yes); }

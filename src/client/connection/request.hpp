@@ -329,7 +329,7 @@ class request : public timed,
     void ask_for_call() noexcept { author_ = author::client_for_call; }
     void insist_on_primary() noexcept { route.demands.add(demand::primary); }
     void prefer_replica() noexcept {
-        route.demands.remove(demand::primary);  // overrides command::read()
+        route.demands.remove(demand::primary);  // of command::read() for a command that is no read
         route.demands.add(demand::replica);
     }
     void refuse_redirects() noexcept { route.demands.add(demand::no_redirects); }

@@ -35,10 +35,18 @@ bool has_key_in(const request& r, std::uint16_t slot) noexcept {
     return has_key && r.facts().slot == slot;
 }
 
+// For the targets that a request may adopt. routing::objection_to() judges those that name nodes.
+bool contradicts_read(const request& r, const target& to) noexcept {
+    if (!r.own().has_reads() || !r.facts().info->has(command_flags::readonly)) return false;
+    if (r.own().reads_or(read_from::primary) == read_from::primary) return to.to() == target::where::replica;
+    return to.to() == target::where::primary || to.to() == target::where::slot;
+}
+
 // nullptr: the request can have this target.
 const char* objection_to_target(const engine& e, const request& r, const target& to, bool each) noexcept {
     if (r.facts().how == handling::refreshes && (each || to.to() != target::where::by_command))
         return "it cannot have a target: the client chooses the nodes to ask";
+    if (contradicts_read(r, to)) return "read() asks for other nodes than its target: leave one of them out";
     if (each && r.fills_buffer()) return "into() has room for one reply: use execute() with a target";
     return to.to() != target::where::slot && misses_writes_of_lanes(e, r) ? wait_needs_slot : nullptr;
 }

@@ -218,7 +218,8 @@ void scatter::aim_at_nodes() {
             aim_at_members(true);
             return;
         case target::where::random_node:
-            pin_to(whole_.own().bounded() ? router.random_primary() : router.random_member());
+            pin_to(whole_.own().bounded() || whole_.wants(demand::primary) ? router.random_primary()
+                                                                           : router.random_member());
             return;
         case target::where::by_command:
         case target::where::primary:

@@ -196,14 +196,22 @@ TEST(read, chooses_the_nodes_for_one_command) {
     EXPECT_STREQ(by_replica(read_from::prefer_replica, get("k").read(read_from::primary)), "none");
 }
 
-TEST(read, gives_way_to_a_target) {
+TEST(read, is_refused_if_its_target_contradicts_it) {
     plant(nodes(), {"k"}, 1);
     cluster client{patient()};
     client.execute(get("k"), on_replica());
     forget_counts(nodes());
-    client.execute(get("k").read(read_from::primary), on_replica());
+    const auto fresh = get("k").read(read_from::primary);
+    const auto relieving = get("k").read(read_from::prefer_replica);
+    for (const auto& done : {client.try_execute(fresh, on_replica()), client.try_execute(relieving, on_primary()),
+                             client.try_execute(relieving, on_slot(key_slot("k")))}) {
+        ASSERT_FALSE(done);
+        EXPECT_EQ(done.error(), errc::invalid_argument);
+        EXPECT_EQ(done.error().executed(), executed::no);
+    }
+    client.execute(fresh, on_primary());
+    client.execute(relieving, on_replica());
     EXPECT_EQ(gets(nodes().replica(0, 0)), 1);
-    client.execute(get("k").read(read_from::prefer_replica), on_primary());
     EXPECT_EQ(gets(nodes().primary(0)), 1);
 }
 

@@ -78,20 +78,9 @@ TEST_F(neighbours, optimistic_follows_the_retry_of_its_transaction) {
     }
 }
 
-TEST_F(neighbours, repeatable_of_a_transaction_does_not_cancel_exactly_once_of_a_command) {
-    SKIP_WITHOUT("exactly-once transactions");
-    transaction t;
-    const auto count = t.add(incr("k").exactly_once());
-    t.repeatable();
-    servers.lose_next_reply("INCR k");
-    EXPECT_EQ(c.execute(t)[count].value(), 1);
-    EXPECT_EQ(servers.lost_replies(), 1U);
-}
-
 TEST_F(neighbours, exactly_once_of_a_transaction_covers_all_and_outlasts_clear) {
     SKIP_WITHOUT("exactly-once transactions");
     transaction t;
-    t.repeatable();
     t.exactly_once();
     t.clear();
     t.add(incr("k"));

@@ -65,7 +65,7 @@ class trial {
             case call_option::at_most_stale:
                 return check_bound();
             case call_option::repeatable:
-                return check_runs_after_lost_reply(other_ == call_option::named_once ? 1 : 2);
+                return check_runs_after_lost_reply(2);
             case call_option::exactly_once:
                 return check_runs_after_lost_reply(1);
             case call_option::named_once:
@@ -158,12 +158,15 @@ class trial {
     [[nodiscard]] std::vector<std::string> refused_options() const {
         std::vector<std::string> names;
         for (const call_option option : {subject_, other_}) {
-            const bool needs_no_record =
-                option == call_option::exactly_once && (!writes() || subject_ == call_option::repeatable);
+            const bool needs_no_record = option == call_option::exactly_once && !writes();
+            const bool reads_nothing = option == call_option::read && writes() && way_ == call_way::nodes;
             const bool is_cached_write = option == call_option::cached && writes();
-            if ((effect(option) == option_effect::refused && !needs_no_record) || is_cached_write)
+            if ((effect(option) == option_effect::refused && !needs_no_record && !reads_nothing) || is_cached_write)
                 names.emplace_back(routing::name_of(option));
         }
+        const auto has = [this](call_option option) { return subject_ == option || other_ == option; };
+        if (has(call_option::repeatable) && (has(call_option::exactly_once) || has(call_option::named_once)))
+            names.emplace_back("repeatable()");
         return names;
     }
 
@@ -204,7 +207,7 @@ class trial {
         const bool needs_primary =
             other_ == call_option::named_once ||
             other_ == (way_ == call_way::session ? call_option::at_most_stale : call_option::cached);
-        if (needs_primary || effect(subject_) == option_effect::none) return check_bound();
+        if (needs_primary) return check_bound();
         poll_until("the call at the replica", [this] {
             run().value();
             return !seen(replica_, key_).empty();
@@ -255,8 +258,8 @@ class trial {
         run().value();
         admin_.execute(slowlog_reset());
         run().value();
-        const bool is_stored = effect(subject_) != option_effect::none && other_ != call_option::apart &&
-                               other_ != call_option::named_once;
+        const bool is_stored =
+            effect(subject_) != option_effect::met && other_ != call_option::apart && other_ != call_option::named_once;
         EXPECT_EQ(seen(primary_, key_).empty() && seen(replica_, key_).empty(), is_stored);
     }
 
@@ -310,7 +313,40 @@ TEST(at_most_stale, is_refused_for_all_nodes_if_one_is_a_replica) {
     for (const slowlog_entry& e : c.execute(slowlog_get(100))) EXPECT_NE(e.command.back(), "refused");
 }
 
-TEST(at_most_stale, is_refused_in_a_transaction_of_a_session_at_a_replica) {
+TEST(repeatable, of_a_transaction_is_refused_beside_exactly_once) {
+    cluster c{servers().url(patient)};
+    transaction by_command;
+    by_command.repeatable();
+    by_command.add(incr("contradicted").exactly_once());
+    transaction once_last;
+    once_last.add(incr("contradicted"));
+    transaction once_first = once_last;
+    once_last.repeatable();
+    once_last.exactly_once();
+    once_first.exactly_once();
+    once_first.repeatable();
+    for (const transaction* const t : {&by_command, &once_last, &once_first})
+        EXPECT_THAT(what_is_thrown([&] { static_cast<void>(c.execute(*t)); }), HasSubstr("leave one of them out"));
+    EXPECT_EQ(c.execute(get("contradicted")), std::nullopt);
+}
+
+TEST(repeatable, is_refused_beside_exactly_once_for_a_write_that_is_safe_to_repeat) {
+    cluster c{servers().url(patient)};
+    const auto write = set("contradicted", "1");
+    for (const auto& both : {write.repeatable().exactly_once(), write.exactly_once().repeatable()})
+        EXPECT_THAT(what_is_thrown([&] { c.execute(both); }), HasSubstr("leave one of them out"));
+    EXPECT_EQ(c.execute(get("contradicted")), std::nullopt);
+}
+
+TEST(read_from_primary, is_refused_at_a_named_replica_and_never_draws_one) {
+    cluster c{servers().url(patient)};
+    const auto fresh = get("k").read(read_from::primary);
+    const endpoint replica = servers().replicas_of("k").at(0);
+    EXPECT_THAT(what_is_thrown([&] { c.execute(fresh, on(replica)); }), HasSubstr("read() asks for the primary"));
+    for (int i = 0; i < 30; ++i) EXPECT_TRUE(c.try_execute(fresh, on_random_node()));
+}
+
+TEST(session_at_a_replica, refuses_what_needs_the_primary) {
     cluster c{servers().url(patient)};
     poll_until("a session at the replica", [&c] {
         auto own = c.new_session();
@@ -319,6 +355,11 @@ TEST(at_most_stale, is_refused_in_a_transaction_of_a_session_at_a_replica) {
         transaction t;
         t.add(get("k").at_most_stale(1s));
         EXPECT_THAT(what_is_thrown([&] { static_cast<void>(own.execute(t)); }), HasSubstr("at_most_stale()"));
+        const auto fresh = get("k").read(read_from::primary);
+        EXPECT_THAT(what_is_thrown([&] { own.execute(fresh); }), HasSubstr("read() asks for the primary"));
+        t.clear();
+        t.add(fresh);
+        EXPECT_THAT(what_is_thrown([&] { static_cast<void>(own.execute(t)); }), HasSubstr("read_from::primary"));
         return true;
     });
 }

@@ -42,7 +42,7 @@ call_options caller::draw_options() {
     o.unconfirmed = o.confirmed_by == 0 && random_.percent(share.unconfirmed);
     o.apart = random_.percent(share.apart);
     o.exactly_once = random_.percent(share.exactly_once);
-    o.repeatable = !o.exactly_once && random_.percent(share.repeatable);  // the later one would decide
+    o.repeatable = !o.exactly_once && random_.percent(share.repeatable);  // both would be refused
     o.no_retry = random_.percent(share.no_retry);
     if (random_.percent(share.cancelled)) {
         o.cancelled_after = random_.between(duration{}, random_.percent(50) ? stage_.plan.round_trip() : duration{2s});

@@ -27,6 +27,7 @@ enum class symptom : std::uint8_t {
     unreported_gap,
     // Options.
     refused,
+    not_refused,
     late,
     read_at_replica,
     stale,

@@ -39,12 +39,20 @@ class option_check {
         if (r.reads()) check_service(r);
         if (r.options.apart && r.how < way::session) check_apart(r);
         if (!r.succeeded()) return;
+        if (has_contradiction(r)) report(symptom::not_refused, r, "its options contradict each other");
         check_reply(r);
         if (r.reads() && stage::holds_tokens(r.key) && !has_drifted_) check_freshness(r);
     }
 
   private:
     void report(symptom what, const call_record& r, const std::string& text) { stage_.violates(what, r, text); }
+
+    [[nodiscard]] static bool has_contradiction(const call_record& r) {
+        const call_options& o = r.options;
+        if (o.exactly_once && o.repeatable) return true;
+        return r.reads() && o.read && o.target != aim::none &&
+               (o.read == read_from::primary) == (o.target == aim::replica);
+    }
 
     // The combinations that the manual rules out.
     [[nodiscard]] bool may_be_refused(const call_record& r) const {
@@ -54,11 +62,13 @@ class option_check {
         if (o.confirmed_by != 0 && !r.writes() && !r.reads() && r.what != verb::exec) return true;
         if (o.confirmed_by != 0 && r.how == way::queued) return true;
         if (o.target == aim::replica && !r.reads()) return true;
+        if (r.reads() && o.read == read_from::primary && r.how == way::session) return true;  // its node was demoted
         if (o.at_most_stale && (o.target >= aim::default_node || r.how == way::session)) return true;
         return r.what == verb::wait && stage_.settings().lanes > 1;
     }
 
     void check_refusal(const call_record& r) {
+        if (has_contradiction(r)) return;
         if (may_be_refused(r)) return stage_.found.except(excuse::may_be_refused);
         report(symptom::refused, r, "nothing rules out its options");
     }

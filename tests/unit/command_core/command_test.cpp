@@ -301,12 +301,14 @@ TEST(typed_command, that_takes_effect_once_is_sent_like_any_other) {
     EXPECT_EQ(marked({"INCR", "k"}).how, handling::once);
 }
 
-TEST(typed_command, that_takes_effect_once_is_not_repeatable) {
-    const auto repeatable = [](const auto& c) { return c.encoded().options().repeatable(); };
-    EXPECT_FALSE(repeatable(raw("INCR", "k").repeatable().exactly_once()));
-    EXPECT_TRUE(repeatable(raw("INCR", "k").exactly_once().repeatable()));
-    // It may be sent without a record, so the mark still matters.
-    EXPECT_TRUE(repeatable(raw("SET", "k", "v").repeatable().exactly_once()));
+// The client has to see both in order to refuse the call.
+TEST(typed_command, keeps_repeatable_beside_exactly_once) {
+    const auto has_both = [](const auto& c) {
+        return c.encoded().options().repeatable() && c.encoded().options().once();
+    };
+    EXPECT_TRUE(has_both(raw("INCR", "k").repeatable().exactly_once()));
+    EXPECT_TRUE(has_both(raw("INCR", "k").exactly_once().repeatable()));
+    EXPECT_TRUE(has_both(raw("SET", "k", "v").repeatable().exactly_once()));
 }
 
 TEST(typed_command, takes_its_options_in_any_order) {

@@ -12,11 +12,8 @@ bool transaction_access::prepare(const transaction& t, clients::request& r, clie
     r.set_command(t.bytes_, known);
     r.set_inner_commands(t.sent_);
     call_options options = t.options_;
-    if (t.has_once_) {
-        options.set_once(true);
-        options.set_repeatable(false);
-    }
-    if (t.has_bound_) options.set_bounded();
+    if (t.has_once_) options.set_once(true);
+    if (t.needs_primary_) options.set_bounded();
     if (!t.has_writes_ && options.replicas() == 0 && e.settings().confirmed_by != 0) options.set_replicas(0);
     return e.preparer().adopt(r, options);
 }
