@@ -148,7 +148,6 @@ struct feature {
 constexpr std::array features{
     feature{"ordinary commands", "", nothing_more},
     feature{"the same, asynchronous", "", nullptr},
-    feature{"4 lanes, keys of all slots", "lanes=4", nullptr},
     feature{"reads from replicas", "read_from=prefer_replica", replica_reads},
     feature{"confirmed writes", "confirmed_by=1", nothing_more},
     feature{"a blocking command", "", blocking_commands},

@@ -79,7 +79,7 @@ class PlotsTest(unittest.TestCase):
         self.assertIn("GET, one at a time: valkeyxx 1.25, hiredis 2.50.", plot.find(SVG + "desc").text)
 
     def test_raw_observers_and_results_without_a_ratio_are_left_out(self):
-        without = summary("valkeyxx", shape="lanes")
+        without = summary("valkeyxx", shape="async")
         del without["cpu_ratio"]
         self.assertEqual(drawn(summary("raw"), summary("valkeyxx+metrics"), without), {})
 

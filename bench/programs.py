@@ -72,7 +72,7 @@ class Runner:
         """s: same CPU as the servers. x: another one. b: on any. f: free, since the machine has only one."""
         if self.other_cpu is None:
             return "f"
-        return {"sync": "s", "connect": "s", "threads": "b", "lanes": "b"}.get(scenario.shape, "x")
+        return {"sync": "s", "connect": "s", "threads": "b"}.get(scenario.shape, "x")
 
     def preload(self, program):
         subprocess.run([program, "--preload", *self._ports()], check=True, timeout=RUN_LIMIT)

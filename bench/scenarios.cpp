@@ -22,7 +22,7 @@ constexpr scenario with_replica(scenario s) {
 }
 
 constexpr scenario increments(std::string_view name, std::size_t width, shape how = shape::async) {
-    return with_replica({name, how, width, false, true, 16, false, 0, "INCR"});
+    return with_replica({name, how, width, false, true, 16, false, "INCR"});
 }
 
 constexpr scenario in_shards(scenario s) {
@@ -64,25 +64,25 @@ constexpr scenario as_set(scenario s) {
 }
 
 constexpr scenario large(std::string_view name, bool writes, std::size_t kibibytes, std::string_view command) {
-    scenario s{name, shape::sync, 1, false, writes, 16, false, 0, command};
+    scenario s{name, shape::sync, 1, false, writes, 16, false, command};
     s.large_size = 1024 * kibibytes;
     return s;
 }
 
 constexpr scenario everyday(std::string_view name, everyday_command kind, std::string_view command) {
-    scenario s{name, shape::pipeline, 100, false, false, service::value_size, false, 0, command};
+    scenario s{name, shape::pipeline, 100, false, false, service::value_size, false, command};
     s.everyday = kind;
     return s;
 }
 
 constexpr scenario ycsb(std::string_view name, std::size_t threads, unsigned updates, std::string_view command) {
-    scenario s{name, shape::threads, threads, true, false, 1024, false, 0, command};
+    scenario s{name, shape::threads, threads, true, false, 1024, false, command};
     s.updates = updates;
     return s;
 }
 
 constexpr scenario at_random(std::string_view name, std::size_t threads, std::size_t rate, std::string_view command) {
-    scenario s{name, shape::threads, threads, true, false, 96, false, 0, command};
+    scenario s{name, shape::threads, threads, true, false, 96, false, command};
     s.rate = rate;
     return s;
 }
@@ -99,9 +99,9 @@ constexpr std::array table{
     scenario{"get1k", shape::sync, 1, false, false, 1024},
     scenario{"cached16", shape::sync, 1, false, false, 16, true},
     scenario{"cget16", shape::sync, 1, true, false, 16},
-    scenario{"hgetall4", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 4 fields"},
-    scenario{"hash8_map", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a map"},
-    scenario{"hash8_struct", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a structure"},
+    scenario{"hgetall4", shape::sync, 1, false, false, 16, false, "HGETALL of 4 fields"},
+    scenario{"hash8_map", shape::sync, 1, false, false, 16, false, "HGETALL of 8 fields into a map"},
+    scenario{"hash8_struct", shape::sync, 1, false, false, 16, false, "HGETALL of 8 fields into a structure"},
     everyday("everyday_get", everyday_command::get, "GET of 1 KiB"),
     everyday("everyday_script", everyday_command::script, "a script call"),
     everyday("everyday_long_script", everyday_command::long_script, "a call of a script of 16 KiB"),
@@ -118,9 +118,9 @@ constexpr std::array table{
     scenario{"async1024", shape::async, 1024, false, false, 16},
     scenario{"casync64", shape::async, 64, true, false, 16},
     scenario{"casync1024", shape::async, 1024, true, false, 16},
-    scenario{"casync1024_within", shape::async, 1024, true, false, 16, false, 0, "GET with within()"},
-    scenario{"casync1024_deadlines", shape::async, 1024, true, false, 16, false, 0, "GET with random within()"},
-    scenario{"casync1024_cancellable", shape::async, 1024, true, false, 16, false, 0, "cancellable GET"},
+    scenario{"casync1024_within", shape::async, 1024, true, false, 16, false, "GET with within()"},
+    scenario{"casync1024_deadlines", shape::async, 1024, true, false, 16, false, "GET with random within()"},
+    scenario{"casync1024_cancellable", shape::async, 1024, true, false, 16, false, "cancellable GET"},
     scenario{"threads8", shape::threads, 8, true, false, 16},
     scenario{"threads32", shape::threads, 32, true, false, 16},
     scenario{"threads128", shape::threads, 128, true, false, 16},
@@ -142,16 +142,12 @@ constexpr std::array table{
     ycsb("ycsb_a32", 32, 50, "YCSB A"),
     ycsb("ycsb_b8", 8, 5, "YCSB B"),
     ycsb("ycsb_b32", 32, 5, "YCSB B"),
-    scenario{"lanes1", shape::lanes, 1024, true, false, 16, false, 1},
-    scenario{"lanes2", shape::lanes, 1024, true, false, 16, false, 2},
-    scenario{"lanes4", shape::lanes, 1024, true, false, 16, false, 4},
     scenario{"cached_async1", shape::async, 1, false, false, 16, true},
     scenario{"cached_async64", shape::async, 64, false, false, 16, true},
     scenario{"cached_threads8_1node", shape::threads, 8, false, false, 16, true},
-    scenario{"cmget100", shape::pipeline, 100, true, false, 16, false, 0, "MGET of 100 keys, for each key"},
-    scenario{"moved_of_1k", shape::sync, 1, false, false, 16, false, 0, "a moved shard channel of 1,000, without I/O"},
-    scenario{"moved_of_100k", shape::sync, 1, false, false, 16, false, 0,
-             "a moved shard channel of 100,000, without I/O"},
+    scenario{"cmget100", shape::pipeline, 100, true, false, 16, false, "MGET of 100 keys, for each key"},
+    scenario{"moved_of_1k", shape::sync, 1, false, false, 16, false, "a moved shard channel of 1,000, without I/O"},
+    scenario{"moved_of_100k", shape::sync, 1, false, false, 16, false, "a moved shard channel of 100,000, without I/O"},
     large("large_get64k", false, 64, "GET of 64 KiB"),
     large("large_get1m", false, 1024, "GET of 1 MiB"),
     large("large_get8m", false, 8192, "GET of 8 MiB"),
@@ -190,9 +186,9 @@ constexpr std::array table{
     over_tls({"tls_get16", shape::sync, 1, false, false, 16}),
     over_tls({"tls_async1", shape::async, 1, false, false, 16}),
     over_tls({"tls_async64", shape::async, 64, false, false, 16}),
-    over_tls({"tls_reconnect", shape::connect, 1, false, false, 16, false, 0, "GET on a new connection"}),
-    over_tls({"tls_new_client", shape::connect, 1, false, false, 16, false, 0, "GET by a new client"}),
-    over_tls({"service", shape::async, 64, true, false, service::value_size, false, 0, "mixed commands"}),
+    over_tls({"tls_reconnect", shape::connect, 1, false, false, 16, false, "GET on a new connection"}),
+    over_tls({"tls_new_client", shape::connect, 1, false, false, 16, false, "GET by a new client"}),
+    over_tls({"service", shape::async, 64, true, false, service::value_size, false, "mixed commands"}),
 };
 
 }  // namespace
@@ -211,8 +207,6 @@ std::string_view name_of(shape s) {
             return "async";
         case shape::threads:
             return "threads";
-        case shape::lanes:
-            return "lanes";
         case shape::connect:
             return "connect";
     }
@@ -239,7 +233,6 @@ std::string title_of(const scenario& s) {
             title = s.command.empty() ? "pipeline of " + many + command : command;
             break;
         case shape::async:
-        case shape::lanes:
             title = many + command + " in flight";
             break;
         case shape::threads:
@@ -251,7 +244,6 @@ std::string title_of(const scenario& s) {
     }
     if (s.everyday != everyday_command::none) return title;
     if (s.cached) title += " from the client's cache";
-    if (s.lanes != 0) title += ", " + std::to_string(s.lanes) + (s.lanes == 1 ? " lane" : " lanes");
     if (s.value_size >= 1024) title += ", " + std::to_string(s.value_size / 1024) + " KiB values";
     if (s.cluster) title += ", " + std::to_string(cluster_nodes) + " nodes";
     if (s.rate != 0) title += ", " + std::to_string(s.rate) + " a second";

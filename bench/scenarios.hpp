@@ -13,7 +13,6 @@ enum class shape {
     pipeline,  // `width` commands, wait for all their replies
     async,     // always `width` commands in flight: each reply makes room for the next command
     threads,   // `width` threads, each of which sends one command and waits for its reply
-    lanes,     // as async, but the client has `lanes` threads of its own, which run the callbacks
     connect,   // as sync, but each command needs a new connection
 };
 
@@ -30,8 +29,7 @@ struct scenario {
     bool cluster;       // random keys over three primaries instead of one server
     bool writes;        // SET key value instead of GET key
     std::size_t value_size;
-    bool cached = false;  // replies may come from the client's own cache, if it has one
-    std::size_t lanes = 0;
+    bool cached = false;            // replies may come from the client's own cache, if it has one
     std::string_view command = {};  // for the title, if it is not a plain GET or SET
     bool tls = false;
     bool replica = false;    // each primary has a replica

@@ -1,10 +1,15 @@
-// The ways to configure a client that docs/connecting.md shows.
+// The ways to configure a client that docs/connecting.md and docs/threads.md show.
 //
 //   connecting valkey://127.0.0.1:7000
 #include <chrono>
+#include <cstddef>
 #include <exception>
+#include <future>
 #include <iostream>
+#include <stdexcept>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include <valkeyxx/valkeyxx.hpp>
 
@@ -61,6 +66,22 @@ void reach_containers(const std::string& url) {
     settings.tls.enabled = true;
 }
 
+void use_several_cores(const std::string& url, std::size_t cores) {
+    std::vector<vk::async_cluster> clients;
+    clients.reserve(cores);
+    for (std::size_t i = 0; i < cores; ++i) clients.emplace_back(url);  // each has its own thread
+
+    // A key always uses the same client, so that its commands keep their order.
+    const auto client_for = [&](std::string_view key) -> vk::async_cluster& {
+        return clients[vk::key_slot(key) * cores / vk::slot_count];
+    };
+    std::promise<bool> written;
+    client_for("greeting").execute(cmd::set("greeting", "hello"), [&](const vk::result<bool>& r) {
+        written.set_value(r.value_or(false));
+    });
+    if (!written.get_future().get()) throw std::runtime_error{"the greeting was not written"};
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -74,6 +95,7 @@ int main(int argc, char** argv) {
         vk::cluster cluster{argv[1]};
         read_from_a_replica(cluster);
         reach_containers(argv[1]);
+        use_several_cores(argv[1], 2);
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;

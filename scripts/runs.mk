@@ -32,7 +32,7 @@ simulation-coverage:
 
 bench-figures:
 	@scripts/bench/bench.sh --rounds 9 --seconds 0.3 --no-callgrind --no-strace --plots docs/images \
-		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' --only 'lanes[12]' \
+		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' \
 		--only 'casync1024_*' --only 'large_*' --only 'everyday_*' --only 'random*' --only 'incr32_no_*' \
 		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' \
 		--only '*_single' --only '*_tag' --only set256_scattered $(ARGS)

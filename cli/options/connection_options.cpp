@@ -158,7 +158,6 @@ config connection_options::settings(const std::string& last_url) const {
             << "valkeyxx: warning: server certificates are not verified (tls_verify=none): anyone between client and "
                "server can read and change all data\n";
     }
-    settings.lanes = 1;  // with several, callbacks and observers would run at the same time
     settings.watcher = observation_.watcher();
     return settings;
 }

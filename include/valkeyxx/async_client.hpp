@@ -69,9 +69,6 @@ class scan_operation;
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
 /// docs/errors.md#cancel-a-call. For the executor and allocator of a handler, see docs/async.md.
 ///
-/// With `config::lanes`, the client has several event loops with a thread each, and callbacks can run at the same time:
-/// see docs/threads.md#use-more-than-one-core.
-///
 /// In a forked child process, all calls fail with `after_fork`, and callbacks run before the call returns
 /// (docs/threads.md).
 class async_client {
@@ -257,7 +254,7 @@ class async_client {
     [[nodiscard]] int confirmed_by() const;
     /// Fails with `client_closed` or `after_fork` if all calls do. Asks no server.
     result<void> usable() const;
-    /// A copy of the counters of the client, for all its lanes together. Asks no server.
+    /// A copy of the counters of the client. Asks no server.
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.
     [[nodiscard]] std::vector<node_stats> node_statistics() const;
@@ -281,18 +278,17 @@ class async_client {
     /// close() has returned. The destructor waits for them, so they have to stop when the error is `client_closed`.
     void close();
 
-    /// The io_context that the client uses; with several lanes, that of the first one. If it belongs to the client, it
-    /// ends with it and its subscribers: functions that were posted still run, but waits for timers and the coroutines
-    /// that wait for them are destroyed.
+    /// The io_context that the client uses. If it belongs to the client, it ends with it and its subscribers: functions
+    /// that were posted still run, but waits for timers and the coroutines that wait for them are destroyed.
     [[nodiscard, VALKEYXX_SAME_ASIO]] boost::asio::io_context& context() const;
 
   private:
     struct not_owned {
         void operator()(clients::engine* /*e*/) const noexcept {}
     };
-    // Of a client with one lane; null if there are several, or if the object was moved from. Declared before state_,
-    // since callbacks may start commands while that is being destroyed.
-    std::unique_ptr<clients::engine, not_owned> only_lane_;
+    // Null if the object was moved from. Declared before state_, since callbacks may start commands while that is being
+    // destroyed.
+    std::unique_ptr<clients::engine, not_owned> engine_;
 
   protected:
     async_client(config settings, detail::server_kind servers);
@@ -332,7 +328,7 @@ class async_client {
     void start_pipeline(pipeline batch, Handler&& handler) {
         using owned = detail::pipeline_call<std::decay_t<Handler>>;
         detail::call_owner<owned> started{detail::new_call<owned>(std::forward<Handler>(handler), std::move(batch))};
-        if (!only_lane_ && !state_) [[unlikely]] {
+        if (!engine_) [[unlikely]] {
             refuse_all(started->commands(), started->into());
             started.release()->finish();
             return;
@@ -348,11 +344,6 @@ class async_client {
 
     // For an object that was moved from: each command fails.
     static void refuse_all(const pipeline& batch, pipeline_result& into);
-
-    // Starts a command in its lane.
-    void run_in_lane(const encoded_command& c, const target* to, bool each, detail::receiver& r,
-                     detail::call_storage& storage, detail::cancel_ticket* ticket);
-    void run_in_lanes(const pipeline& batch, pipeline_result& into, detail::receiver& r, detail::cancel_ticket* ticket);
 
     void run(const encoded_command& c, const target* to, detail::receiver& r, detail::call_storage& storage);
     void run_each(const encoded_command& c, const target& to, detail::receiver& r, detail::call_storage& storage);

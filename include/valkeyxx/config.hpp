@@ -179,11 +179,6 @@ struct config {
     /// the socket. That saves CPU time. They keep their order and their deadlines.
     /// URL: delay_writes=yes|no
     bool delay_writes = true;
-    /// The number of event loops of an asynchronous client, from 1 to 64. Each has a thread, connections and slots of
-    /// its own, so that the client can use more than one core. A client that uses your `io_context` must have 1.
-    /// Synchronous clients ignore this option. See docs/threads.md#use-more-than-one-core.
-    /// URL: lanes
-    std::size_t lanes = 1;
 
     /// Limit for establishing a connection: name resolution, TCP, TLS and handshake together. At least 1 ms.
     /// URL: connect_timeout

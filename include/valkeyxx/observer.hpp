@@ -127,8 +127,7 @@ class observer {
   public:
     virtual ~observer() = default;
 
-    /// The client is about to make its first connection. Any thread can use `client` to look at it later. Called for
-    /// each lane of a client (`config::lanes`).
+    /// The client is about to make its first connection. Any thread can use `client` to look at it later.
     virtual void attached(const monitor& /*client*/) {}
 
     /// A connection is ready for commands. `protocol` is the RESP version.

@@ -25,7 +25,6 @@ namespace valkeyxx {
 
 namespace detail {
 class batch;
-class pipeline_split;
 class result_writer;
 /// The parts of a command, wherever it is stored.
 struct command_view {
@@ -97,7 +96,6 @@ class pipeline {
 
   private:
     friend class detail::batch;
-    friend class detail::pipeline_split;
     friend class detail::result_writer;
 
     struct entry {

@@ -50,7 +50,7 @@ GROUPS = {
         cache.check_interval
         cache.eviction cache.commands cache.excluded_commands cache.key_prefixes cache.excluded_key_prefixes
         cache.shared""",
-    "threads": "io_thread lanes delay_writes",
+    "threads": "io_thread delay_writes",
     "observing": "watcher",
 }
 

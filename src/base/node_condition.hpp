@@ -1,4 +1,4 @@
-// Joins what several lanes or clients know about one node: its condition, and its counts.
+// Joins what several clients know about one node: its condition, and its counts.
 #pragma once
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 
 namespace valkeyxx::base {
 
-/// The worst state, latency, lag and share of reads count, so that a healthy lane does not hide another one. Each limit
-/// is for the commands of its own lane, so limits add up.
+/// The worst state, latency, lag and share of reads count, so that a healthy client does not hide another one. Each
+/// limit is for the commands of its own client, so limits add up.
 inline void join_condition(node_stats& all, const node_stats& one) noexcept {
     all.suspected = all.suspected || one.suspected;
     all.state = std::max(all.state, one.state);  // the states are declared from the best to the worst

@@ -1,4 +1,4 @@
-// Lists the members of `read_stats`, and adds up those of several lanes or clients.
+// Lists the members of `read_stats`, and adds up those of several clients.
 #pragma once
 
 #include <array>

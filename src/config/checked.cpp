@@ -154,9 +154,6 @@ config checked(config settings, layout servers) {
     }
     if (settings.min_other_sentinels < 0) refuse("config::min_other_sentinels is negative");
     if (settings.max_redirects < 0) refuse("config::max_redirects is negative");
-    if (settings.lanes < 1 || settings.lanes > most_lanes) {
-        refuse("config::lanes is not between 1 and " + std::to_string(most_lanes));
-    }
     if (settings.max_in_flight == 0) refuse("config::max_in_flight is 0");
     if (settings.max_bytes_in_flight == 0) refuse("config::max_bytes_in_flight is 0");
     if (settings.max_reply_bytes < 65'536 || settings.max_reply_bytes > 4'294'967'295) {
@@ -174,12 +171,10 @@ config checked(config settings, layout servers) {
     // With one shard, no room has to be left for others.
     const std::size_t shares = servers == layout::cluster ? 2 : 1;
     if (settings.max_in_flight_per_shard == 0) {
-        settings.max_in_flight_per_shard =
-            std::max(settings.max_in_flight / shares, std::min(settings.lanes, settings.max_in_flight));
+        settings.max_in_flight_per_shard = std::max<std::size_t>(settings.max_in_flight / shares, 1);
     }
     if (settings.max_bytes_in_flight_per_shard == 0) {
-        settings.max_bytes_in_flight_per_shard =
-            std::max(settings.max_bytes_in_flight / shares, std::min(settings.lanes, settings.max_bytes_in_flight));
+        settings.max_bytes_in_flight_per_shard = std::max<std::size_t>(settings.max_bytes_in_flight / shares, 1);
     }
     return settings;
 }

@@ -144,10 +144,11 @@ constexpr auto no_pool = "all threads share one connection to each node"sv;
 constexpr auto bytes = "strings are sent and returned as bytes"sv;
 constexpr auto by_repeat = "repeat and max_retries control retries"sv;
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 14> without_counterpart{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 15> without_counterpart{{
     {"decode_responses", bytes},
     {"encoding", bytes},
     {"health_check_interval", "ping_interval says when idle connections are checked"},
+    {"lanes", "a client has one event loop; to use several cores, create one client for each core"},
     {"libraryName", "the client always sends its own name, valkeyxx"},
     {"libraryVersion", "the client always sends the version of valkeyxx"},
     {"max_connections", no_pool},

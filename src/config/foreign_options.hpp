@@ -15,7 +15,7 @@ struct foreign_option {
 
 std::span<const foreign_option> foreign_options();
 
-/// Why an option of another client has no counterpart here; empty for all other options.
+/// Why an option of another client, or of an earlier release, has no counterpart here; empty for all other options.
 std::string_view why_without_counterpart(std::string_view name);
 
 }  // namespace valkeyxx::urls

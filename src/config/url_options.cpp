@@ -277,7 +277,6 @@ constexpr std::array ours{
     option{"delay_writes", yes_or_no, take_flag<&config::delay_writes>},
     option{"dynamic_seeds", yes_or_no, take_flag<&config::dynamic_seeds>},
     option{"framework", a_name, take_text<&config::framework>},
-    option{"lanes", a_number, take_number<&config::lanes>},
     option{"limit_blocking", yes_or_no, take_flag<&config::limit_blocking>},
     option{"limit_by_latency", yes_or_no, take_flag<&config::limit_by_latency>},
     option{"blocking_check_interval", a_duration, take_duration<&config::blocking_check_interval>},

@@ -214,7 +214,6 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         nodes_[heads_before[i]].has_merged = has_merged[i] && !is_primary(heads_before[i]);
     }
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
-    if (awaited_default_ != no_node && serves(awaited_default_)) set_default_node(awaited_default_);
     identity_ = topology::cluster_identity{map};
     id_expiry_.note_size(map);
     ++adoptions_;

@@ -165,12 +165,8 @@ class router {
 
     /// The node for commands without keys: a primary if there is one. It stays the same until it is replaced.
     [[nodiscard]] node_id default_node() noexcept;
-    /// The user has chosen it. If it is not in the topology yet, this takes effect when a topology with it is adopted.
-    void set_default_node(node_id node) noexcept {
-        const bool here = serves(node);
-        if (here) default_ = chosen_ = node;
-        awaited_default_ = here ? no_node : node;
-    }
+    /// The user has chosen this node of the topology.
+    void set_default_node(node_id node) noexcept { default_ = chosen_ = node; }
     /// The node for a command that changes the node which runs it, if no target names one: the default node if the user
     /// has chosen it, or the only node. `no_node`: it could mean several.
     [[nodiscard]] node_id implied_node() noexcept;
@@ -293,8 +289,7 @@ class router {
     std::string own_zone_;
     std::uint32_t tick_ = 0;
     node_id default_ = no_node;
-    node_id chosen_ = no_node;           // the last argument of set_default_node() that was in the topology
-    node_id awaited_default_ = no_node;  // a later one that was not
+    node_id chosen_ = no_node;  // the last argument of set_default_node()
     node_id named_replica_ = no_node;
     node_id only_reader_ = no_node;
     bool has_written_ = false;

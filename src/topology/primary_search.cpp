@@ -40,15 +40,9 @@ auto primary_search::doubt(evidence found, time_point now) -> std::vector<addres
     outage_.note(now);
     const bool is_news = found.named != no_address ? found.named != last_.named : found.what > last_.what;
     if (failures_ == 0 || is_news) pause_until_ = {};
-    // The address has led to another server since it has answered this search.
-    const answer* const earlier = is_running_ && found.what == sign::other_lane ? answer_of(found.named) : nullptr;
-    const address again = earlier != nullptr && !has_successor() ? found.named : no_address;
     if (!doubt_ || found.what >= doubt_->what) doubt_ = std::move(found);
     if (!is_running_) return {};
-    std::erase_if(answers_, [again](const answer& said) { return said.at == again; });
-    std::vector<address> more = next_questions();
-    if (again != no_address) more.push_back(again);
-    return more;
+    return next_questions();
 }
 
 auto primary_search::due() const noexcept -> time_point {
@@ -72,7 +66,7 @@ bool primary_search::holds_calls() const noexcept {
     if (!is_running_ || asked_.empty()) return false;
     const sign what = doubt_->what;
     if (is_gone(what)) return is_learned(where_.primary) && failures_ == 0;
-    return failures_ == 0 && (what == sign::redirect || what == sign::read_only || what == sign::other_lane);
+    return failures_ == 0 && (what == sign::redirect || what == sign::read_only);
 }
 
 // A user who names a replica has chosen where to publish, unless the URL itself leads to a primary.
@@ -89,7 +83,7 @@ auto primary_search::next_questions() -> std::vector<address> {
     };
     // The client simply connects again to an address of its URL.
     if (what == sign::lost && !is_learned(where_.primary)) return {};
-    const bool needs_name = what == sign::read_only || what == sign::replica || what == sign::other_lane;
+    const bool needs_name = what == sign::read_only || what == sign::replica;
     if (needs_name && where_.can_ask && follows_names()) ask(present_server);
     ask(doubt_->named);
     for (address at = 0; at < in_url_; ++at) ask(at);
@@ -122,7 +116,6 @@ bool primary_search::is_successor(const answer& said) const noexcept {
     if (said.role != role::primary || said.at == present_server || what == sign::listeners_behind) return false;
     if (are_known(said.run_id, doubt_->run_id)) return said.run_id != doubt_->run_id;
     if (is_gone(what) || what == sign::redirect || what == sign::replica) return true;
-    if (what == sign::other_lane && said.at == doubt_->named && said.at != where_.primary) return true;
     // Without run IDs, only their roles can show that these are two servers.
     const answer* const present = answer_of(present_server);
     if (present != nullptr) return present->role == role::replica;

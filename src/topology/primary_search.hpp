@@ -35,7 +35,6 @@ class primary_search {
     enum class sign : std::uint8_t {
         listeners_behind,  ///< subscriptions are still at a former primary. This is no doubt about the present one
         silence,           ///< a connection is silent
-        other_lane,        ///< another lane of the client has changed to `named`
         lost,              ///< a connection has ended
         unreachable,       ///< no connection can be made
         read_only,         ///< the server has refused a write with READONLY

@@ -133,7 +133,6 @@ void add_replica_readers(load& to, const std::vector<face_kind>& kinds, const ri
             settings.reads = random.below(4) == 0 ? read_from::round_robin : read_from::prefer_replica;
             settings.max_staleness = bound;
             settings.read_own_writes = asked == freshness::own_writes;
-            settings.lanes = random.between(1, 2);
         });
         to.add<replica_reader>(way, losses, asked, bound);
     };

@@ -42,8 +42,7 @@ void use_synchronous(const vk::config& settings, int rounds) {
     });
 }
 
-void use_callbacks(vk::config settings, int lanes, int rounds) {
-    settings.lanes = lanes;
+void use_callbacks(const vk::config& settings, int rounds) {
     vk::async_client client{settings};
     in_threads(rounds, [&](const std::string& key) {
         const auto done = std::make_shared<std::promise<std::size_t>>();
@@ -101,7 +100,7 @@ void use_all(std::string_view kind, int rounds) {
 
     in_threads(1, [&](const std::string& key) { vk::client{settings}.execute(cmd::get(key)); });
     use_synchronous(settings, 10 * rounds);
-    for (const int lanes : {1, 2}) use_callbacks(settings, lanes, 10 * rounds);
+    use_callbacks(settings, 10 * rounds);
     use_subscribers(settings, rounds);
     use_patterns(settings, rounds);
 }

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <span>
 
 #include <valkeyxx/detail/requirements.hpp>
 
@@ -27,14 +26,9 @@ enum class layout : std::uint8_t {
 /// a program that only uses clusters does not contain the code for sentinels.
 struct server_kind {
     using updater_maker = std::unique_ptr<clients::topology_updater> (*)(clients::engine& e);
-    using lanes = std::span<const std::shared_ptr<clients::engine>>;
 
     enum layout layout;
     updater_maker make_updater;
-    /// For the lanes of a client after the first: see topology_exchange. nullptr: as `make_updater`.
-    updater_maker make_follower = nullptr;
-    /// Connects the lanes of a client before it is used; nullptr: they need not know each other.
-    void (*connect)(lanes all) = nullptr;
 };
 
 }  // namespace valkeyxx::detail

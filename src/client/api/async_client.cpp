@@ -1,25 +1,19 @@
-#include <cstddef>
 #include <memory>
+#include <mutex>
 #include <new>
 #include <utility>
 
-#include "base/brief_error.hpp"
 #include "client/api/async_client_state.hpp"
 #include "client/api/calls/started_request.hpp"
 #include "client/api/calls/submit_command.hpp"
-#include "client/api/lanes/lane_statistics.hpp"
-#include "client/api/lanes/split_call.hpp"
 #include "client/api/usability.hpp"
 #include "client/assembly/feature_set.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/requests/cancellable.hpp"
 #include "client/pipeline/batch.hpp"
-#include "features/settings/setting_warnings.hpp"
-#include "routing/lanes/pipeline_split.hpp"
 #include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/async_client.hpp>
-#include <valkeyxx/sentinel_link.hpp>
 
 namespace valkeyxx {
 namespace {
@@ -135,24 +129,21 @@ template <class... Ticket>
     start_plain(e, c, r, storage, ticket);
 }
 
-// The lanes of a client for a Sentinel service share their connections to the sentinels. Warnings about the
-// settings come from the lanes.
-config with_one_link(config settings) {
-    if (settings.lanes > 1 && !settings.service.empty() && !settings.shared_sentinels) {
-        settings.shared_sentinels = std::make_shared<sentinel_link>(features::without_warnings(settings));
-    }
-    return settings;
+// So that the commands which callbacks have started count in the statistics. Requires the engine's lock.
+clients::engine& with_staged_started(clients::engine& e) noexcept {
+    e.turns().start_staged();
+    return e;
 }
 
 }  // namespace
 
 async_client::async_client(std::string_view url) : async_client{parse_url(url).value()} {}
 
-async_client::async_client(config settings) : async_client{with_one_link(settings), clients::kind_for(settings)} {}
+async_client::async_client(config settings) : async_client{settings, clients::kind_for(settings)} {}
 
 async_client::async_client(config settings, detail::server_kind servers)
     : state_{std::unique_ptr<state, let_go>{new state{std::move(settings), servers}}} {
-    only_lane_.reset(state_->only_lane());
+    engine_.reset(state_->engine.get());
 }
 
 async_client::async_client(boost::asio::io_context& loop, config settings)
@@ -160,15 +151,12 @@ async_client::async_client(boost::asio::io_context& loop, config settings)
 
 async_client::async_client(boost::asio::io_context& loop, config settings, detail::server_kind servers)
     : state_{std::unique_ptr<state, let_go>{new state{loop, std::move(settings), servers}}} {
-    only_lane_.reset(state_->only_lane());
+    engine_.reset(state_->engine.get());
 }
 
 async_client::async_client(async_client&&) noexcept = default;
 async_client& async_client::operator=(async_client&&) noexcept = default;
-// With libc++, `state_` is null while the state is destroyed, but callbacks of all lanes still use it.
-async_client::~async_client() {
-    if (!only_lane_) close();
-}
+async_client::~async_client() = default;
 
 void async_client::let_go::operator()(state* s) const noexcept {
     if (s->engine->inherited()) {
@@ -182,150 +170,87 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
     detail::refuse_all(batch, into, detail::moved_from());
 }
 
-[[gnu::noinline]] void async_client::run_in_lane(const encoded_command& c, const target* to, bool each,
-                                                 detail::receiver& r, detail::call_storage& storage,
-                                                 detail::cancel_ticket* ticket) {
-    if (!state_) return detail::refuse_moved_from(r);
-    const routing::lane_rule rule = state_->rule();
-    auto lane = rule.of(c.facts(), to);
-    if (!lane && each) lane = routing::lane_rule::first;  // the caller gets the reply of each node
-    if (!lane) {
-        try {
-            detail::pipeline_split parts{rule};
-            parts.add(detail::command_view::of(c), to);
-            lane = parts.only_lane();
-            if (!lane) {
-                std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r)->start(ticket);
-                return;
-            }
-        } catch (const std::bad_alloc&) {
-            clients::engine& first = *state_->engine;
-            clients::start(first, r, storage, [&](clients::request& request) {
-                request.set_command(c.bytes(), c.facts());
-                first.refuse(request, base::no_memory(executed::no));
-            });
-            return;
-        }
-    }
-    clients::engine& e = *state_->lanes[*lane];
-    if (ticket != nullptr) {
-        start_cancellable(e, c, to, each, r, storage, *ticket);
-    } else if (to != nullptr) {
-        start(e, c, to, each, r, storage);
-    } else {
-        start_plain(e, c, r, storage);
-    }
-}
-
-void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, detail::receiver& r,
-                                detail::cancel_ticket* ticket) {
-    const routing::lane_rule rule = state_->rule();
-    if (const auto lane = detail::pipeline_split::lane_for_all(batch, rule)) {
-        if (ticket == nullptr) {
-            start<started_batch>(*state_->lanes[*lane], batch, into, r);
-        } else {
-            start<cancellable_batch>(*state_->lanes[*lane], batch, into, r, *ticket);
-        }
-        return;
-    }
-    detail::pipeline_split parts{rule};
-    parts.add(batch);
-    const detail::result_writer results{into, batch};
-    std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r, results)->start(ticket);
-}
-
 // Never inlined, even with link-time optimization: a function of the user might keep the ID of its thread, although it
 // runs in a fiber that changes threads.
 [[gnu::noinline]] void async_client::run(const encoded_command& c, const target* to, detail::receiver& r,
                                          detail::call_storage& storage) {
-    if (!only_lane_) [[unlikely]]
-        return run_in_lane(c, to, false, r, storage, nullptr);
+    if (!engine_) [[unlikely]]
+        return detail::refuse_moved_from(r);
     if (to != nullptr) [[unlikely]]
-        return start(*only_lane_, c, to, false, r, storage);
-    start_plain(*only_lane_, c, r, storage);
+        return start(*engine_, c, to, false, r, storage);
+    start_plain(*engine_, c, r, storage);
 }
 
 void async_client::run_each(const encoded_command& c, const target& to, detail::receiver& r,
                             detail::call_storage& storage) {
-    if (!only_lane_) return run_in_lane(c, &to, true, r, storage, nullptr);
-    start(*only_lane_, c, &to, true, r, storage);
+    if (!engine_) return detail::refuse_moved_from(r);
+    start(*engine_, c, &to, true, r, storage);
 }
 
 void async_client::run(const encoded_command& c, const target* to, bool each, detail::receiver& r,
                        detail::call_storage& storage, detail::cancel_ticket& ticket) {
-    if (!only_lane_) return run_in_lane(c, to, each, r, storage, &ticket);
-    start_cancellable(*only_lane_, c, to, each, r, storage, ticket);
+    if (!engine_) return detail::refuse_moved_from(r);
+    start_cancellable(*engine_, c, to, each, r, storage, ticket);
 }
 
 void async_client::run(const pipeline& batch, pipeline_result& into, detail::receiver& r) {
-    if (!only_lane_) return run_in_lanes(batch, into, r, nullptr);
-    start<started_batch>(*only_lane_, batch, into, r);
+    start<started_batch>(*engine_, batch, into, r);
 }
 
 void async_client::run(const pipeline& batch, pipeline_result& into, detail::receiver& r,
                        detail::cancel_ticket& ticket) {
-    if (!only_lane_) return run_in_lanes(batch, into, r, &ticket);
-    start<cancellable_batch>(*only_lane_, batch, into, r, ticket);
+    start<cancellable_batch>(*engine_, batch, into, r, ticket);
 }
 
 void async_client::run(const transaction& t, detail::receiver& r, detail::call_storage& storage,
                        detail::cancel_ticket* ticket) {
-    if (!state_) return detail::refuse_moved_from(r);
-    // Its commands are for one slot. Otherwise the engine refuses it.
-    const auto lane = state_->rule().of(detail::transaction_access::facts(t)).value_or(routing::lane_rule::first);
-    clients::start(*state_->lanes[lane], t, r, storage, nullptr, ticket);
+    if (!engine_) return detail::refuse_moved_from(r);
+    clients::start(*engine_, t, r, storage, nullptr, ticket);
 }
 
 stats async_client::statistics() const {
-    return clients::statistics_of(state_->lanes);
+    const std::lock_guard lock{state_->engine->mutex()};
+    return with_staged_started(*state_->engine).statistics();
 }
 
 std::vector<node_stats> async_client::node_statistics() const {
-    return clients::node_statistics_of(state_->lanes);
+    const std::lock_guard lock{state_->engine->mutex()};
+    return clients::statistics_by_node(with_staged_started(*state_->engine));
 }
 
 cache_stats async_client::cache_statistics() const {
-    const bool usable = !state_->engine->inherited();  // in a forked child, its mutex may stay locked
-    return clients::cache_statistics_of(state_->lanes, usable ? state_->cache.get() : nullptr);
+    const std::lock_guard lock{state_->engine->mutex()};
+    return with_staged_started(*state_->engine).cache_statistics();
 }
 
 void async_client::clear_cache() {
-    clients::engine& lane = state_->informed_lane();
-    const std::lock_guard lock{lane.mutex()};
-    lane.features().cache.clear();
+    const std::lock_guard lock{state_->engine->mutex()};
+    state_->engine->features().cache.clear();
 }
 
 void async_client::forget_cached(std::string_view key) {
-    clients::engine& lane = state_->informed_lane();
-    const std::lock_guard lock{lane.mutex()};
-    lane.features().cache.forget(key);
+    const std::lock_guard lock{state_->engine->mutex()};
+    state_->engine->features().cache.forget(key);
 }
 
 void async_client::forget_reply(const encoded_command& c) {
-    clients::engine& lane = state_->informed_lane();
-    const std::lock_guard lock{lane.mutex()};
-    lane.features().cache.forget(c);
+    const std::lock_guard lock{state_->engine->mutex()};
+    state_->engine->features().cache.forget(c);
 }
 
 std::shared_ptr<const shard_map> async_client::topology() const {
-    clients::engine& lane = state_->informed_lane();
-    const std::lock_guard lock{lane.mutex()};
-    return lane.topology().current();
+    const std::lock_guard lock{state_->engine->mutex()};
+    return state_->engine->topology().current();
 }
 
 void async_client::refresh_topology() {
-    for (const auto& lane : state_->lanes) {
-        const clients::engine::call_scope locked{*lane};
-        lane->topology().demand();
-        if (state_->shares_topology) return;
-    }
+    const clients::engine::call_scope locked{*state_->engine};
+    state_->engine->topology().demand();
 }
 
 void async_client::disconnect() {
-    for (const auto& lane : state_->lanes) {
-        const clients::engine::call_scope locked{*lane};
-        clients::disconnect_all(*lane);
-    }
+    const clients::engine::call_scope locked{*state_->engine};
+    clients::disconnect_all(*state_->engine);
 }
 
 std::chrono::milliseconds async_client::command_timeout() const {

@@ -2,8 +2,6 @@
 
 #include "client/api/async_client_state.hpp"
 
-#include <valkeyxx/slot.hpp>
-
 namespace valkeyxx {
 
 async_cluster::async_cluster(std::string_view url) : async_cluster{parse_url(url).value()} {}
@@ -12,12 +10,8 @@ async_cluster::async_cluster(boost::asio::io_context& loop, config settings)
     : async_client{loop, std::move(settings), clients::whole_cluster} {}
 
 std::optional<endpoint> async_cluster::node_for(std::string_view key) const {
-    // The lane of the slot knows its owner best, but gets the first topology a moment after the first lane.
-    for (clients::engine* const lane : {&state_->lane_of(key_slot(key)), state_->engine.get()}) {
-        const std::lock_guard lock{lane->mutex()};
-        if (auto known = clients::primary_of(*lane, key)) return known;
-    }
-    return std::nullopt;
+    const std::lock_guard lock{state_->engine->mutex()};
+    return clients::primary_of(*state_->engine, key);
 }
 
 std::optional<endpoint> async_cluster::default_node() const {
@@ -26,16 +20,8 @@ std::optional<endpoint> async_cluster::default_node() const {
 }
 
 bool async_cluster::set_default_node(const endpoint& node) {
-    {
-        const std::lock_guard lock{state_->engine->mutex()};
-        if (!clients::set_default_node_of(*state_->engine, node)) return false;
-    }
-    for (const auto& lane : state_->lanes) {  // a module's command without keys can be in any of them
-        if (lane == state_->engine) continue;
-        const std::lock_guard lock{lane->mutex()};
-        clients::expect_default_node(*lane, node);
-    }
-    return true;
+    const std::lock_guard lock{state_->engine->mutex()};
+    return clients::set_default_node_of(*state_->engine, node);
 }
 
 std::optional<node_info> async_cluster::find_node(const endpoint& address) const {

@@ -6,7 +6,7 @@
 namespace valkeyxx {
 
 struct async_session::state {
-    state(std::shared_ptr<clients::engine> e, io::context& of_client) : engine{std::move(e)}, loop{of_client} {}
+    explicit state(std::shared_ptr<clients::engine> e) : engine{std::move(e)} {}
     state(const state&) = delete;
     state& operator=(const state&) = delete;
     ~state() {
@@ -16,7 +16,6 @@ struct async_session::state {
     }
 
     std::shared_ptr<clients::engine> engine;
-    io::context& loop;  // for handlers: that of the first lane
     clients::session_binding held;
 };
 
@@ -67,11 +66,11 @@ bool async_session::harmless() const {
 }
 
 boost::asio::io_context& async_session::context() const {
-    return state_->loop;
+    return state_->engine->loop();
 }
 
 async_session async_client::new_session() {
-    return async_session{std::make_shared<async_session::state>(state_->next_lane(), context())};
+    return async_session{std::make_shared<async_session::state>(state_->engine)};
 }
 
 }  // namespace valkeyxx

@@ -36,8 +36,4 @@ bool set_default_node_of(engine& e, const endpoint& node) {
     return true;
 }
 
-void expect_default_node(engine& e, const endpoint& node) {
-    if (!e.inherited()) e.router().set_default_node(e.router().intern(node));
-}
-
 }  // namespace valkeyxx::clients

@@ -24,7 +24,5 @@ inline std::optional<node_info> copy_of(const node_info* node) {
 }
 /// False if the node is not part of the topology. Requires the engine's lock.
 bool set_default_node_of(engine& e, const endpoint& node);
-/// The same for a lane that may get the topology with this node later. Requires the lock of that engine.
-void expect_default_node(engine& e, const endpoint& node);
 
 }  // namespace valkeyxx::clients

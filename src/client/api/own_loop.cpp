@@ -31,8 +31,4 @@ void own_loop::finish_posted() {
     reached.wait();
 }
 
-void own_loop::let_go() {
-    if (thread_.joinable()) thread_.detach();
-}
-
 }  // namespace valkeyxx::clients

@@ -24,9 +24,6 @@ class own_loop {
     [[nodiscard]] io::context& context() const noexcept { return *context_; }
     /// Waits until everything posted so far has run, unless called in the thread of the event loop.
     void finish_posted();
-    /// The destructor does not wait for the thread. For a client that is destroyed by a callback
-    /// in another lane: this thread may be waiting for that callback.
-    void let_go();
 
   private:
     std::shared_ptr<io::context> context_;

@@ -23,10 +23,7 @@ std::string description_of(const config& settings, detail::layout servers) {
 }  // namespace
 
 reply_cache::reply_cache(const config& settings, detail::layout servers)
-    : rules_{settings.cache},
-      keep_{settings.cache.shared},
-      slots_move_{servers == detail::layout::cluster},
-      has_lanes_{settings.lanes > 1} {
+    : rules_{settings.cache}, keep_{settings.cache.shared}, slots_move_{servers == detail::layout::cluster} {
     // Its mutex may be locked by a thread that does not exist here.
     if (keep_ && keep_->replies_->process != io::system::process_id())
         throw exception{error{errc::after_fork, "the shared cache is of the process that has forked this one"}};
@@ -67,14 +64,7 @@ bool reply_cache::join_shared(const config& settings, detail::layout servers) {
 void reply_cache::set_layout(const config& settings, detail::layout servers) {
     exclude_readers();
     slots_move_ = servers == detail::layout::cluster;
-    if (!keep_ || !join_shared(settings, servers))
-        use_own(keep_ ? limits_in_place_of(keep_->replies_->limits) : settings.cache);
-}
-
-// A lane that cannot join the shared cache keeps nothing, since it would not see the writes of other lanes.
-cache_options reply_cache::limits_in_place_of(cache_options shared) const noexcept {
-    if (has_lanes_) shared.max_entry_bytes = 0;
-    return shared;
+    if (!keep_ || !join_shared(settings, servers)) use_own(keep_ ? keep_->replies_->limits : settings.cache);
 }
 
 reply_cache::~reply_cache() {
@@ -100,7 +90,7 @@ bool reply_cache::has_nodes(std::set<std::string> names) {
             return true;
         }
     }
-    use_own(limits_in_place_of(shared_->limits));
+    use_own(shared_->limits);
     leave_shared();
     shared_ = nullptr;
     client_ = 0;

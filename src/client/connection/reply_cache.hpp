@@ -199,7 +199,6 @@ class reply_cache {
     }
     hit find_shared(std::string_view request, std::chrono::milliseconds ttl, time_point now);
     void use_own(const cache_options& limits);
-    [[nodiscard]] cache_options limits_in_place_of(cache_options shared) const noexcept;
     [[nodiscard]] bool join_shared(const config& settings, detail::layout servers);
     void leave_shared() noexcept;
     [[nodiscard]] protocol::client_cache::source source_of(routing::node_id node) const noexcept {
@@ -214,7 +213,6 @@ class reply_cache {
     std::unique_ptr<cache_readers> readers_;  // with a check_interval, unless the cache is shared
     std::uint32_t client_ = 0;                // its number among those that share
     bool slots_move_;
-    bool has_lanes_;
     bool admitted_ = true;  // false: it is not known yet whether the shared cache is for the same servers
     cache_stats own_stats_;
     value found_;  // copies of what was found in a shared cache

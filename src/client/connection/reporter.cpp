@@ -195,7 +195,6 @@ void reporter::topology_changed(std::shared_ptr<const shard_map> now) {
 void reporter::attach(const monitor& client) noexcept try {
     attached_ = true;
     tell(&observer::attached, client);
-    if (!is_first(once::settings)) return;
     for (const auto& [event, text] : features::warnings_about(settings_)) warn(event, errc::invalid_argument, text);
 } catch (const std::bad_alloc&) {
     // The client works without the warnings.
@@ -203,7 +202,7 @@ void reporter::attach(const monitor& client) noexcept try {
 
 bool reporter::is_first(once what) const noexcept {
     const unsigned bit = 1U << static_cast<unsigned>(what);
-    return active() && (warned_->load() & bit) == 0 && (warned_->fetch_or(bit) & bit) == 0;
+    return active() && (std::exchange(warned_, warned_ | bit) & bit) == 0;
 }
 
 void reporter::warn(std::string_view event, errc kind, std::string_view text, const endpoint* node) const noexcept try {

@@ -2,7 +2,6 @@
 // Requires the engine's lock.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -48,12 +47,10 @@ class reporter {
     /// Also warns of mistakes in the settings.
     void attach(const monitor& client) noexcept;
 
-    /// Warnings that a client gives only once, and the choice of the lane that reports a single server's primary.
-    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets, new_primary };
-    /// True for the first caller among the lanes of a client with an observer.
+    /// Warnings that a client gives only once.
+    enum class once : std::uint8_t { no_cache, no_cluster, no_offsets };
+    /// True for the first caller, if there is an observer.
     [[nodiscard]] bool is_first(once what) const noexcept;
-    /// For the lanes of a client, before they are used.
-    void share_warnings_with(const reporter& first) noexcept { warned_ = first.warned_; }
     void warn(std::string_view event, errc kind, std::string_view text, const endpoint* node = nullptr) const noexcept;
 
     // Each command has one start and one end. These require wants_commands().
@@ -105,9 +102,8 @@ class reporter {
     bool attached_ = false;
     bool wants_commands_;
     bool wants_starts_;
-    bool takes_groups_;  // it can get the ends of several commands at once
-    // A bit for each `once`.
-    std::shared_ptr<std::atomic<unsigned>> warned_ = std::make_shared<std::atomic<unsigned>>(0U);
+    bool takes_groups_;            // it can get the ends of several commands at once
+    mutable unsigned warned_ = 0;  // a bit for each `once`
 };
 
 }  // namespace valkeyxx::clients

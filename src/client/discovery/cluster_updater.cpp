@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/discovery/topology_exchange.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/retry/not_offered.hpp"
 #include "topology/cluster_reply.hpp"
@@ -82,7 +81,6 @@ void cluster_updater::start(io::time_point now) {
     const bool tries_all = std::exchange(demanded_since_, false) || !engine_.router().ready();
     engine_.topology().refresh_started();
     asked_at_ = engine_.router().tick();
-    if (lanes_) lanes_->refresh_begins();
     ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_, demanded_};
     url_.begin(now);
     problems_.clear();
@@ -309,8 +307,6 @@ void cluster_updater::adopt(const topology::view& chosen, bool is_complete) {
     shard_map whole = importers_.added_to(chosen.map);
     if (engine_.router().adopt(whole, asked_at_, chosen.told_by)) policy_.confirmed();
     adopted_ = std::move(whole);
-    // Before finish(): from then on, commands that continue may start the next refresh, which replaces `chosen`.
-    if (lanes_) lanes_->tell_map(adopted_, importers_.unlisted(), engine_.router().at(chosen.told_by), complete_at_);
     engine_.topology().refreshed(complete_at_);
     engine_.router().id_expiry().renew(policy_.began());
     finish();
@@ -333,12 +329,10 @@ void cluster_updater::give_up() {
     if (never_had_one) {
         problem_ = may_pass ? text : std::string{};
         engine_.topology().missing(why, may_pass);
-        if (lanes_) lanes_->tell_no_map(why, may_pass, problem_);
         if (busy_ != routing::no_node) engine_.order().release_all();  // SCRIPT KILL can go there
         return;
     }
     engine_.topology().refresh_failed(policy_.began(), why, may_pass);
-    if (lanes_) lanes_->tell_failure(policy_.began(), why, may_pass);
     // Commands use the old topology until their deadlines, and request new ones meanwhile. But there may be no commands
     // at the moment, and the reason for this refresh remains. So another one follows.
     failures_ = std::min(failures_ + 1, most_doublings);
@@ -384,15 +378,6 @@ void cluster_updater::stop() noexcept {
     stopped_ = true;
     importers_.cancel();
     timer_queue::remove(*this);
-    if (lanes_) lanes_->leave(0);
-}
-
-void cluster_updater::share_with(std::shared_ptr<topology_exchange> lanes) noexcept {
-    lanes_ = std::move(lanes);
-}
-
-void cluster_updater::slot_moved(std::uint16_t slot) noexcept {
-    if (lanes_ && !stopped_) lanes_->tell_move(0, engine_, slot);
 }
 
 }  // namespace valkeyxx::clients

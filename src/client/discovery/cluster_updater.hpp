@@ -20,8 +20,6 @@
 
 namespace valkeyxx::clients {
 
-class topology_exchange;
-
 class cluster_updater final : public node_watching_updater, private timed {
   public:
     explicit cluster_updater(engine& e);
@@ -44,13 +42,10 @@ class cluster_updater final : public node_watching_updater, private timed {
     [[nodiscard]] routing::node_id busy_node() const noexcept override {
         return policy_.running() ? routing::no_node : busy_;
     }
-    void slot_moved(std::uint16_t slot) noexcept override;
     void met_other_cluster(routing::node_id node, const topology::cluster_identity& its) override {
         url_.met_other_cluster(node, its);
     }
     void relies_on(routing::node_id node, topology::reliance how) override;
-    /// The engine is the first lane of a client, whose other lanes get each topology from it. Called before it is used.
-    void share_with(std::shared_ptr<topology_exchange> lanes) noexcept;
 
   private:
     // One node that a refresh asks.
@@ -90,7 +85,6 @@ class cluster_updater final : public node_watching_updater, private timed {
     void on_due(io::time_point now) noexcept override;
 
     engine& engine_;
-    std::shared_ptr<topology_exchange> lanes_;  // nullptr: the client has one lane
     topology::refresh_policy policy_;
     topology::ballot ballot_;
     topology::question_pace pace_;

@@ -25,11 +25,6 @@ layout_probe::layout_probe(engine& e)
                 [this](const auto& answer) { answered(answer); }},
       pauses_{e.settings().retry_delay, e.settings().max_retry_delay} {}
 
-void layout_probe::connect(std::span<const std::shared_ptr<engine>> lanes) {
-    const auto shared = static_cast<layout_probe&>(lanes.front()->updater()).of_lanes_;
-    for (const auto& lane : lanes) static_cast<layout_probe&>(lane->updater()).of_lanes_ = shared;
-}
-
 void layout_probe::want(io::time_point now, routing::node_id /*informed*/) {
     if (engine_.closed()) return;
     if (!busy()) ask(now);
@@ -38,11 +33,6 @@ void layout_probe::want(io::time_point now, routing::node_id /*informed*/) {
 }
 
 void layout_probe::ask(io::time_point now) noexcept {
-    if (const verdict known = *of_lanes_; known != verdict::ask_again) {
-        verdict_ = known;
-        failure_.reset();
-        return engine_.timers().add(*this, now);
-    }
     asked_at_ = now;
     question_.ask(now + engine_.settings().connect_timeout + engine_.settings().command_timeout);
 }
@@ -51,11 +41,9 @@ void layout_probe::answered(const result<reply_view>& answer) {
     if (engine_.closed()) return;
     const auto now = io::clock::now();
     engine_.timers().add(*this, now);  // not at once, since a connection or a new call is on the stack
-    const verdict own = rule_.after(answer, engine_.connect_state_of(question_.node()).in_cluster);
-    verdict earlier = verdict::ask_again;
-    verdict_ = of_lanes_->compare_exchange_strong(earlier, own) ? own : earlier;
+    verdict_ = rule_.after(answer, engine_.connect_state_of(question_.node()).in_cluster);
     failure_.reset();
-    if (answer || earlier != verdict::ask_again) return;
+    if (answer) return;
     const error& why = answer.error();
     const bool is_lost = why == errc::connection_lost || why == errc::timed_out;
     failure_ = is_lost && !routing::is_unanswered(why) ? error{errc::cannot_connect, why.text()} : why;
@@ -104,11 +92,7 @@ void layout_probe::decide() {
     engine_.router().set_health(question_.node(), routing::health::well);
     engine_.health().review(question_.node());
     const detail::server_kind& servers = verdict_ == verdict::cluster ? whole_cluster : one_server;
-    config share = engine_.settings();
-    const std::size_t lanes = std::exchange(share.lanes, 1);  // The limits are already those of one lane.
-    share = detail::checked(std::move(share), servers.layout);
-    share.lanes = lanes;
-    engine_.decide_layout(servers, share);
+    engine_.decide_layout(servers, detail::checked(engine_.settings(), servers.layout));
 }
 
 }  // namespace valkeyxx::clients

@@ -3,10 +3,7 @@
 // rules.
 #pragma once
 
-#include <atomic>
-#include <memory>
 #include <optional>
-#include <span>
 #include <string>
 
 #include "client/connection/timer_queue.hpp"
@@ -20,9 +17,6 @@ namespace valkeyxx::clients {
 class layout_probe final : public topology_updater, private timed {
   public:
     explicit layout_probe(engine& e);
-
-    /// `server_kind::connect`: the first verdict of a lane holds for all.
-    static void connect(std::span<const std::shared_ptr<engine>> lanes);
 
     void want(io::time_point now, routing::node_id informed = routing::no_node) override;
     [[nodiscard]] bool busy() const noexcept override { return question_.under_way() || scheduled(); }
@@ -45,7 +39,6 @@ class layout_probe final : public topology_updater, private timed {
     internal_query question_;
     routing::layout_rule rule_;
     routing::backoff pauses_;
-    std::shared_ptr<std::atomic<verdict>> of_lanes_ = std::make_shared<std::atomic<verdict>>(verdict::ask_again);
     std::optional<verdict> verdict_;  // from the answer until on_due()
     std::optional<error> failure_;    // of the last question
     io::time_point asked_at_{};

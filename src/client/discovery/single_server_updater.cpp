@@ -129,12 +129,6 @@ void single_server_updater::connected(const connection& c) {
     primary_down(c.node(), io::clock::now());
 }
 
-void single_server_updater::heard_of_primary(const endpoint& at) {
-    const search::address named = engine_.router().address_of(engine_.router().intern(at));
-    if (named == engine_.router().address_of(primary()) && search_.is_learned(named)) return;
-    doubt({.what = sign::other_lane, .run_id = server_at(engine_, primary()), .named = named});
-}
-
 void single_server_updater::listens_at_replica(const connection& link) {
     if (link.node() == engine_.router().former_with_listeners()) {
         staying_.check_soon();
@@ -307,7 +301,7 @@ void single_server_updater::change_to(const question& successor, const search::o
     const routing::node_id next = successor.query->node();
     const bool is_down = found.cause == sign::silence || found.cause == sign::lost || found.cause == sign::unreachable;
     const error why{errc::client_closed, "another server has taken over as the primary"};
-    if (found.cause != sign::redirect && found.cause != sign::other_lane) {
+    if (found.cause != sign::redirect) {
         engine_.report().tell(
             &observer::happened,
             {.name = "wrong_node", .level = log_level::warning, .node = &router.at(former), .why = &why});
@@ -317,7 +311,6 @@ void single_server_updater::change_to(const question& successor, const search::o
     const auto old_ones = connections_to(engine_, former);
     place_subscriptions(old_ones, !is_down && !found.url_has_primary);
 
-    if (!reports_) reports_ = engine_.report().is_first(reporter::once::new_primary);
     if (engine_.report().active()) engine_.report().assume_topology(engine_.topology().current());
     engine_.fences().server_is_at(next, newest_run_id_);
     router.replace_primary(next, found.cause == sign::redirect);
@@ -332,8 +325,6 @@ void single_server_updater::change_to(const question& successor, const search::o
         if (c->ready() && protocol::are_different_servers(server_of(*c), newest_run_id_)) c->supersede();
         c->give_back(why);
     }
-    if (found.cause == sign::other_lane) return;
-    engine_.topology().lanes().post([at = router.at(next)](engine& other) { other.updater().heard_of_primary(at); });
 }
 
 void single_server_updater::place_subscriptions(std::span<const std::shared_ptr<connection>> at_former, bool may_stay) {

@@ -32,7 +32,6 @@ class single_server_updater final : public topology_updater, private timed {
     }
     [[nodiscard]] bool busy() const noexcept override { return search_.is_running(); }
     [[nodiscard]] std::string problem() const override;
-    [[nodiscard]] bool reports_topology() const noexcept override { return reports_.value_or(true); }
     void resumed(io::time_point /*now*/) noexcept override { has_rested_ = true; }
     void stop() noexcept override;
 
@@ -45,7 +44,6 @@ class single_server_updater final : public topology_updater, private timed {
     void began_at_replica() noexcept override { means_replica_ = true; }
     void relies_on(routing::node_id node, topology::reliance how) override;
     void listens_at_replica(const connection& link) override;
-    void heard_of_primary(const endpoint& at) override;
 
   private:
     using search = topology::primary_search;
@@ -87,7 +85,6 @@ class single_server_updater final : public topology_updater, private timed {
     std::optional<std::string> script_key_;  // if the last command that got READONLY was a script
     std::string newest_run_id_;              // of the last connection to the primary's address
     std::string problem_;                    // why the last address that a server has named is of no use
-    std::optional<bool> reports_;            // all lanes change to a successor, and the first one reports from then on
     bool means_replica_ = false;
     bool has_waiting_calls_ = false;
     bool has_rested_ = false;  // since the search began

@@ -199,7 +199,6 @@ void engine::close() noexcept {
     turns_.start_staged();
     if (!begin_to_close()) return;
     updater().stop();
-    topology_.lanes().leave();
     gate_.stop();
     authentication().close();
     const error why = base::brief_error(errc::client_closed, "the client was closed");

@@ -14,14 +14,6 @@
 namespace valkeyxx::clients {
 namespace {
 
-constexpr const char* wait_needs_slot =
-    "with several lanes, only the target on_slot() leads it to the connection of a write: use that, or confirmed_by()";
-
-// Another lane has other connections.
-bool misses_writes_of_lanes(const engine& e, const request& r) noexcept {
-    return routing::asks_for_replicas(r.facts()) && !e.is_synchronous() && e.settings().lanes > 1;
-}
-
 bool asks_for_record(const request& r) noexcept {
     return r.facts().how == handling::named_once ||
            (r.wants(demand::exactly_once) && routing::harmful_twice(r.facts()));
@@ -43,12 +35,12 @@ bool contradicts_read(const request& r, const target& to) noexcept {
 }
 
 // nullptr: the request can have this target.
-const char* objection_to_target(const engine& e, const request& r, const target& to, bool each) noexcept {
+const char* objection_to_target(const request& r, const target& to, bool each) noexcept {
     if (r.facts().how == handling::refreshes && (each || to.to() != target::where::by_command))
         return "it cannot have a target: the client chooses the nodes to ask";
     if (contradicts_read(r, to)) return "read() asks for other nodes than its target: leave one of them out";
     if (each && r.fills_buffer()) return "into() has room for one reply: use execute() with a target";
-    return to.to() != target::where::slot && misses_writes_of_lanes(e, r) ? wait_needs_slot : nullptr;
+    return nullptr;
 }
 
 // True: the target says nothing that the request cannot express by itself, so the request needs no substitute.
@@ -86,7 +78,7 @@ bool also_goes_to_replicas(engine& e, const request& r) {
 }  // namespace
 
 void submit_to(engine& e, request& r, const target& to, bool each) noexcept try {
-    if (const char* const why = objection_to_target(e, r, to, each))
+    if (const char* const why = objection_to_target(r, to, each))
         return e.refuse(r, error{errc::invalid_argument, why});
     if (r.facts().how == handling::without_keys) {
         if (!each) return e.submit(r);
@@ -106,7 +98,6 @@ void submit_to(engine& e, request& r, const target& to, bool each) noexcept try 
 
 bool choose_nodes(engine& e, request& r) {
     if (routing::asks_for_replicas(r.facts()) && r.session() == nullptr) {
-        if (misses_writes_of_lanes(e, r)) return e.refuse_argument(r, wait_needs_slot);
         r.substitute_by(std::make_unique<scatter>(e, r, routing::spread::primaries));
     } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !e.one_shard()) {
         r.substitute_by(std::make_unique<scatter>(e, r, on_slot(r.facts().slot), false));

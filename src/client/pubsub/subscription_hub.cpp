@@ -540,7 +540,7 @@ bool subscription_hub::replied(subscription_link& by, std::optional<std::string_
         v = subscriptions_.replied(by.node(), error_text, engine_.router(), io::clock::now());
         if (v == verdict::over) by.set_sure_since(subscriptions_.sure_since(by.node()));
         const bool moved = error_text && engine_.router().tick() != tick;
-        if (moved) engine_.topology().followed_move(routing::read_redirect(*error_text).slot);
+        if (moved) engine_.topology().followed_move();
     });
     if (!v) {
         // There was no memory. If the subscription was refused, the reply to its PING follows, which must not be taken

@@ -39,13 +39,6 @@ std::vector<setting_warning> warnings_about(const config& settings) {
     return all;
 }
 
-config without_warnings(config settings) {
-    if (!settings.tls.enabled) settings.tls = {};
-    if (settings.sentinel_tls && !settings.sentinel_tls->enabled) settings.sentinel_tls.emplace();
-    settings.client_name = accepted_client_name(std::move(settings.client_name));
-    return settings;
-}
-
 std::string accepted_client_name(std::string name) {
     const auto is_refused = [](char c) { return c < '!' || c > '~'; };
     std::ranges::replace_if(name, is_refused, '_');

@@ -17,8 +17,6 @@ struct setting_warning {
 
 /// The warnings that need no server and no call.
 [[nodiscard]] std::vector<setting_warning> warnings_about(const config& settings);
-/// Settings with the same effect, for which there are none.
-[[nodiscard]] config without_warnings(config settings);
 
 /// The name with `_` for each byte that CLIENT SETNAME refuses.
 [[nodiscard]] std::string accepted_client_name(std::string name);

@@ -12,7 +12,7 @@
 namespace valkeyxx::routing {
 
 struct node_reads {
-    /// The same in all lanes of a client: see own_writes.
+    /// The same for all nodes with one address: see own_writes.
     std::size_t address_hash = 0;
     latency_floor latency = {};
     read_share share = {};

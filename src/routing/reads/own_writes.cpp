@@ -4,13 +4,6 @@
 
 namespace valkeyxx::routing {
 
-void own_writes::latest_time::raise(time_point to) noexcept {
-    const auto ticks = to.time_since_epoch().count();
-    auto known = ticks_.load();
-    while (known < ticks && !ticks_.compare_exchange_weak(known, ticks)) {
-    }
-}
-
 void own_writes::begin(keys of) noexcept {
     ++(of.reach == key_reach::everything ? writing_everything_ : writing_slot_[of.slot]);
     ++writing_any_;
@@ -33,9 +26,8 @@ bool own_writes::is_writing(keys read) const noexcept {
 }
 
 auto own_writes::last_write(keys read, std::size_t primary) const noexcept -> time_point {
-    if (read.reach == key_reach::everything) return of_any_.value();
-    return std::max(
-        {of_slot_[read.slot].value(), of_primary_[primary % places_for_primaries].value(), of_everything_.value()});
+    if (read.reach == key_reach::everything) return of_any_.at;
+    return std::max({of_slot_[read.slot].at, of_primary_[primary % places_for_primaries].at, of_everything_.at});
 }
 
 }  // namespace valkeyxx::routing

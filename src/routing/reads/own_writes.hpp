@@ -1,13 +1,11 @@
 // When a client has last written to each slot, and which of its writes are in progress: see config::read_own_writes.
-// All lanes of a client share one object, since a write may concern the slots of other lanes. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <array>
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 
 #include "routing/reads/key_reach.hpp"
 
@@ -40,22 +38,18 @@ class own_writes {
     // Primaries with the same place share their time, which only sends more reads to them.
     static constexpr std::size_t places_for_primaries = 1024;
 
-    class latest_time {
-      public:
-        void raise(time_point to) noexcept;
-        [[nodiscard]] time_point value() const noexcept { return time_point{time_point::duration{ticks_.load()}}; }
-
-      private:
-        std::atomic<time_point::rep> ticks_ = std::numeric_limits<time_point::rep>::min();
+    struct latest_time {
+        time_point at = time_point::min();
+        void raise(time_point to) noexcept { at = std::max(at, to); }
     };
 
     std::array<latest_time, slot_count> of_slot_;
     std::array<latest_time, places_for_primaries> of_primary_;
     latest_time of_everything_;  // writes that may have changed any key
     latest_time of_any_;         // all writes
-    std::array<std::atomic<std::uint32_t>, slot_count> writing_slot_{};
-    std::atomic<std::uint32_t> writing_everything_ = 0;
-    std::atomic<std::uint32_t> writing_any_ = 0;
+    std::array<std::uint32_t, slot_count> writing_slot_{};
+    std::uint32_t writing_everything_ = 0;
+    std::uint32_t writing_any_ = 0;
 };
 
 }  // namespace valkeyxx::routing

@@ -19,7 +19,7 @@ void run_program_with(const std::string& url) {
     EXPECT_EQ(c.execute(dbsize()), 3);
 
     std::promise<std::int64_t> removed;
-    async_client other{url + "&lanes=2"};
+    async_client other{url};
     other.execute(del("a", "b", "c"), [&](const result<std::int64_t>& r) { removed.set_value(r.value_or(-1)); });
     EXPECT_EQ(removed.get_future().get(), 3);
 }

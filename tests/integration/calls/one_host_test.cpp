@@ -180,26 +180,9 @@ TEST_P(one_host, is_asked_again_after_an_outage) {
     EXPECT_EQ(c.topology()->shards().size(), is_cluster ? 3U : 1U);
 }
 
-TEST_P(one_host, keeps_its_lanes) {
-    fill();
-    async_client c{url("&lanes=4")};
-    std::vector<std::promise<std::thread::id>> callers(keys);
-    for (std::size_t i = 0; i < keys; ++i) {
-        c.execute(get("k" + std::to_string(i)), [&callers, i](const auto& r) {
-            EXPECT_EQ(r.value(), std::to_string(i));
-            callers[i].set_value(std::this_thread::get_id());
-        });
-    }
-    std::set<std::thread::id> threads;
-    for (auto& caller : callers) threads.insert(caller.get_future().get());
-    EXPECT_EQ(threads.size(), 4U);
-    EXPECT_EQ(result_of(c, del("k0", "k1", "k2", "k3")).value(), 4);
-}
-
-TEST_P(one_host, with_lanes_has_a_topology_and_a_cache_before_the_first_lane_is_used) {
+TEST_P(one_host, has_a_topology_and_a_cache_after_its_first_call) {
     SKIP_WITHOUT("client-side caching");
-    async_client c{url("&lanes=2&cache=yes&protocol=3")};
-    ASSERT_GE(key_slot("a"), slot_count / 2);
+    async_client c{url("&cache=yes&protocol=3")};
     EXPECT_EQ(result_of(c, get("a").cached(1min)).value(), std::nullopt);
     EXPECT_EQ(c.topology()->shards().size(), is_cluster ? 3U : 1U);
     poll_until("the reply to be cached", [&] { return c.cache_statistics().entries == 1; });

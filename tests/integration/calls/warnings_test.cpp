@@ -55,9 +55,8 @@ TEST_F(warnings, about_settings_come_once_for_each_client) {
         one.execute(reads).throw_first_error();
         expect_each_once();
 
-        settings.lanes = 3;
-        async_client lanes{settings};
-        for (int i = 0; i < 20; ++i) EXPECT_FALSE(lanes.execute(get(std::to_string(i)).cached(1s), use_future).get());
+        async_client other{settings};
+        for (int i = 0; i < 20; ++i) EXPECT_FALSE(other.execute(get(std::to_string(i)).cached(1s), use_future).get());
         expect_each_once();
     }
 }
@@ -108,10 +107,9 @@ TEST_F(warnings, name_the_failed_replica_that_a_command_leaves_out) {
     for (deployment* servers : std::vector<deployment*>{&fresh<local_cluster>(), &fresh<local_sentinel>()}) {
         const endpoint down = servers->replicas_of("a").front();
         servers->kill(down);
-        config settings = watched(*servers);
+        const config settings = watched(*servers);
         client one{settings};  // which has never seen the replica at work
-        settings.lanes = 2;
-        async_client lanes{settings};
+        async_client other{settings};
         const auto expect_warning = [&](const auto& call) {
             std::vector<std::string> reasons;
             const auto succeeds = [&] {
@@ -124,7 +122,7 @@ TEST_F(warnings, name_the_failed_replica_that_a_command_leaves_out) {
         };
         expect_warning([&] { return one.try_execute(change.within(2s), on_all_nodes()); });
         expect_warning([&] { return one.try_execute(change.within(2s), on_all_replicas()); });
-        expect_warning([&] { return lanes.try_execute(change.within(2s), on_all_nodes(), use_future).get(); });
+        expect_warning([&] { return other.try_execute(change.within(2s), on_all_nodes(), use_future).get(); });
         EXPECT_EQ(one.execute(dbsize()), 0);
         EXPECT_THAT(seen->take("nodes_left_out"), ElementsAre());
 

@@ -197,20 +197,6 @@ TEST(exporter, serves_while_bench_runs_and_is_not_harmed_by_anybody) {
     EXPECT_EQ(parsed(lines.back())["errors"]["total"], 0);
 }
 
-// Each lane would count as a client. They would share the counters of bench without a lock.
-TEST(exporter, shows_one_client_of_bench_although_the_url_asks_for_lanes) {
-    running bench{{"bench", "--url", nodes().url() + "?lanes=4", "--mode", "async", "--command", "incr", "--seconds",
-                   "600", "--keys", "10", "--metrics-port", "0"}};
-    const auto port = bench.port();
-    poll_until("commands to be counted", [&] {
-        const exposition_parser text{get_page(port).body};
-        if (text.sum("valkeyxx_commands_total", {{"class", "write"}}) == 0) return false;
-        EXPECT_EQ(text.sum("valkeyxx_clients"), 1);
-        return true;
-    });
-    bench.end();
-}
-
 TEST(exporter, complains_of_what_it_cannot_do) {
     asio::io_context loop;
     const tcp::acceptor taken{loop, {asio::ip::make_address("127.0.0.1"), 0}};

@@ -362,25 +362,21 @@ TEST(a_client_with_a_thread, leaves_its_loop_to_the_handlers_of_its_subscribers)
 
 TEST(a_client_with_a_thread, runs_what_was_posted_to_it_and_waits_for_no_timer) {
     const auto time = stretched(20s);
-    for (const std::size_t lanes : {1U, 2U}) {
-        config c = settings();
-        c.lanes = lanes;
-        std::optional<async_client> gone{c};
-        auto feed = std::make_optional(gone->subscriber());
-        std::atomic<int> rung = 0;
-        {
-            const auto timer = std::make_shared<asio::steady_timer>(gone->context(), time);
-            timer->async_wait([timer, &rung](const auto& /*ec*/) { ++rung; });
-        }
-        std::atomic<bool> posted = false;
-        asio::post(gone->context(), [&] { posted = true; });
-        const stopwatch since;
-        gone.reset();
-        EXPECT_TRUE(posted);
-        feed.reset();  // it shares the loop
-        EXPECT_LT(since.elapsed(), time / 2);
-        EXPECT_EQ(rung, 0);
+    std::optional<async_client> gone{settings()};
+    auto feed = std::make_optional(gone->subscriber());
+    std::atomic<int> rung = 0;
+    {
+        const auto timer = std::make_shared<asio::steady_timer>(gone->context(), time);
+        timer->async_wait([timer, &rung](const auto& /*ec*/) { ++rung; });
     }
+    std::atomic<bool> posted = false;
+    asio::post(gone->context(), [&] { posted = true; });
+    const stopwatch since;
+    gone.reset();
+    EXPECT_TRUE(posted);
+    feed.reset();  // it shares the loop
+    EXPECT_LT(since.elapsed(), time / 2);
+    EXPECT_EQ(rung, 0);
 }
 
 TEST(a_client_with_a_thread, leaves_signals_to_the_program) {

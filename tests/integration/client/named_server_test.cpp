@@ -151,19 +151,6 @@ TEST_P(named_server, scan_goes_to_the_primary_if_the_user_may_not_read_from_the_
     EXPECT_TRUE(has_run(one, "scan"));
 }
 
-TEST_P(named_server, client_with_lanes_reads_in_each_what_it_has_written_in_another) {
-    SKIP_WITHOUT("CLIENT CAPA redirect");
-    async_client c{url(two.port()) + "&lanes=4"};
-    const std::array<std::string, 4> keys{"hello", "bar", "foo", "a"};  // each has a lane of its own
-    for (const auto& key : keys) EXPECT_EQ(c.execute(get(key), boost::asio::use_future).get(), std::nullopt);
-    for (int i = 0; i < 25; ++i) {
-        const std::string n = std::to_string(i);
-        c.execute(mset({{keys[0], n}, {keys[1], n}, {keys[2], n}, {keys[3], n}}), boost::asio::use_future).get();
-        for (const auto& key : keys) ASSERT_EQ(c.execute(get(key), boost::asio::use_future).get(), n);
-    }
-    EXPECT_FALSE(has_run(two, "get"));
-}
-
 TEST_P(named_server, client_reads_what_its_script_has_written_at_a_target) {
     SKIP_WITHOUT("CLIENT CAPA redirect");
     client c{url(two.port())};

@@ -28,8 +28,7 @@ std::string key(char name, int round) {
     return name + std::to_string(round);
 }
 
-// The parameter is the number of lanes.
-class order_of_keys : public ::testing::TestWithParam<int> {
+class order_of_keys : public ::testing::Test {
   public:
     order_of_keys() { server_.wait(); }
 
@@ -37,7 +36,6 @@ class order_of_keys : public ::testing::TestWithParam<int> {
     pipeline_result run_while_server_restarts(const pipeline& commands) {
         config settings = with_usual_timers(config_to(server_.port()));
         settings.command_timeout = stretched(20s);
-        settings.lanes = static_cast<decltype(settings.lanes)>(GetParam());
         server_.kill9();
         async_client client{settings};
         auto running = client.execute(commands, boost::asio::use_future);
@@ -55,9 +53,7 @@ class order_of_keys : public ::testing::TestWithParam<int> {
     valkey_server server_;
 };
 
-INSTANTIATE_TEST_SUITE_P(lanes, order_of_keys, ::testing::Values(1, 2));
-
-TEST_P(order_of_keys, holds_for_the_second_key_of_a_write) {
+TEST_F(order_of_keys, holds_for_the_second_key_of_a_write) {
     pipeline p;
     for (int i = 0; i < rounds; ++i) {
         p.add(set(key('a', i), "first"));
@@ -68,7 +64,7 @@ TEST_P(order_of_keys, holds_for_the_second_key_of_a_write) {
     for (int i = 0; i < rounds; ++i) EXPECT_EQ(value_of(key('b', i)), "first, second") << i;
 }
 
-TEST_P(order_of_keys, holds_for_the_second_key_of_a_read) {
+TEST_F(order_of_keys, holds_for_the_second_key_of_a_read) {
     pipeline p;
     for (int i = 0; i < rounds; ++i) {
         p.add(set(key('b', i), "before"));
@@ -82,7 +78,7 @@ TEST_P(order_of_keys, holds_for_the_second_key_of_a_read) {
     }
 }
 
-TEST_P(order_of_keys, holds_for_a_command_without_keys) {
+TEST_F(order_of_keys, holds_for_a_command_without_keys) {
     pipeline p;
     for (int i = 0; i < rounds; ++i) p.add(set(key('a', i), "before"));
     p.add(flushall());

@@ -28,23 +28,15 @@ result<value> visited(async_cluster& client, command<R> c) {
     return copy.get();
 }
 
-class async_visit : public ::testing::TestWithParam<std::size_t> {
+class async_visit : public ::testing::Test {
   protected:
     async_visit() { nodes().flush_all(); }
 
-    static config settings() {
-        config c = config_for(nodes());
-        c.lanes = GetParam();
-        return c;
-    }
-
     cluster writer_{config_for(nodes())};
-    async_cluster client_{settings()};
+    async_cluster client_{config_for(nodes())};
 };
 
-INSTANTIATE_TEST_SUITE_P(lanes, async_visit, ::testing::Values(1U, 2U));
-
-TEST_P(async_visit, shows_strings_of_any_size) {
+TEST_F(async_visit, shows_strings_of_any_size) {
     for (const std::size_t size : {5U, 5U, 0U, 99U, 100U, 20'000U, 3'000'000U}) {  // the first has no connection yet
         std::string text(size, 'x');
         if (size != 0) text.back() = 'y';
@@ -53,7 +45,7 @@ TEST_P(async_visit, shows_strings_of_any_size) {
     }
 }
 
-TEST_P(async_visit, shows_other_replies) {
+TEST_F(async_visit, shows_other_replies) {
     EXPECT_TRUE(visited(client_, get("list")).value().view().is_null());
     EXPECT_EQ(visited(client_, rpush("list", {"a", "b"})).value().view().as_integer().value(), 2);
     const value list = visited(client_, lrange("list", 0, -1)).value();
@@ -62,7 +54,7 @@ TEST_P(async_visit, shows_other_replies) {
     EXPECT_EQ(visited(client_, exists({"list", "a", "b", "c"})).value().view().as_integer().value(), 1);
 }
 
-TEST_P(async_visit, passes_errors_on) {
+TEST_F(async_visit, passes_errors_on) {
     writer_.execute(set("k", "text"));
     ASSERT_TRUE(visited(client_, get("k")));
     const error wrong = visited(client_, llen("k")).error();
@@ -73,7 +65,7 @@ TEST_P(async_visit, passes_errors_on) {
 }
 
 // The next command reuses the memory of the call.
-TEST_P(async_visit, keeps_the_view_while_the_callback_starts_commands) {
+TEST_F(async_visit, keeps_the_view_while_the_callback_starts_commands) {
     constexpr int chains = 50;
     constexpr int each = 20;
     const auto text_of = [](int n) { return std::string(static_cast<std::size_t>(n % 40), 'v') + std::to_string(n); };

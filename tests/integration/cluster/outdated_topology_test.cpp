@@ -104,18 +104,17 @@ TEST_F(outdated_topology, targets_reach_a_shard_that_was_added) {
     cluster by_name{settings};
     cluster by_slot{settings};
     cluster by_argument{settings};
-    settings.lanes = 4;
-    async_cluster in_lanes{settings};
+    async_cluster with_loop{settings};
     by_kind.execute(set("b", "1"));
     for (cluster* const c : {&by_kind, &by_name, &by_slot, &by_argument}) settle(*c);
-    settle(in_lanes);
+    settle(with_loop);
     add_shard();
     let_topology_age();
     EXPECT_EQ(by_kind.execute_each(ping(), on_all_nodes()).size(), 3U);
     EXPECT_EQ(by_name.execute(dbsize(), on(endpoint{spare().host(), spare().port()})), 1);
     EXPECT_EQ(by_slot.execute(dbsize(), on_slot(slot)), 1);
     EXPECT_EQ(by_argument.execute(cluster_countkeysinslot(slot)), 1);
-    EXPECT_EQ(in_lanes.execute(dbsize(), on_slot(slot), asio::use_future).get(), 1);
+    EXPECT_EQ(with_loop.execute(dbsize(), on_slot(slot), asio::use_future).get(), 1);
 }
 
 TEST_F(outdated_topology, later_commands_do_not_overtake_one_that_waits_for_the_topology) {

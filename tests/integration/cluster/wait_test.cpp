@@ -204,13 +204,5 @@ TEST_F(waiting_for_replicas, counts_for_a_producer_whose_client_also_consumes) {
     EXPECT_EQ(patiently(c).value(), 1);
 }
 
-TEST_F(waiting_for_replicas, needs_the_slot_if_there_are_lanes) {
-    settings.lanes = 2;
-    async_cluster c{settings};
-    c.execute(set(key, "1"), boost::asio::use_future).get();
-    EXPECT_EQ(c.try_execute(wait(1, 50ms), boost::asio::use_future).get().error(), errc::invalid_argument);
-    EXPECT_EQ(c.execute(wait(1, stretched(4s)), on_slot(key_slot(key)), boost::asio::use_future).get(), 1);
-}
-
 }  // namespace
 }  // namespace valkeyxx::testing::wait_test

@@ -97,7 +97,7 @@ TEST(caller_memory, that_is_too_small_gives_the_needed_size) {
 
 TEST(caller_memory, takes_only_strings) {
     std::string buffer(8, '.');
-    with_both_clients(to_server("?lanes=2"), [&](auto& c) {
+    with_both_clients(to_server(), [&](auto& c) {
         EXPECT_EQ(execute(c, cmd::get("missing").into(buffer)), std::nullopt);
         EXPECT_EQ(try_execute(c, raw("EXISTS", "a", "b", "c").into(buffer)).error(), errc::unexpected_reply);
         execute(c, cmd::hset("hash", "field", borrowed{buffer}));
@@ -134,7 +134,7 @@ void expect_batch(Run run) {
 }
 
 TEST(caller_memory, works_in_pipelines_and_transactions) {
-    for (const char* const options : {"", "?lanes=3", "?repeat=exactly_once", "?max_bytes_in_flight=300000"}) {
+    for (const char* const options : {"", "?repeat=exactly_once", "?max_bytes_in_flight=300000"}) {
         with_both_clients(to_server(options), [](auto& c) {
             expect_batch<pipeline>([&](const pipeline& batch) { return execute(c, batch); });
         });

@@ -1,4 +1,4 @@
-// Reads from replicas in the statistics and the metrics, joined over lanes and clients.
+// Reads from replicas in the statistics and the metrics, joined over clients.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -39,8 +39,7 @@ struct observed_reads : ::testing::Test {
     config settings = with_long_limits(with_usual_timers(config_to(primary.port())));
 };
 
-TEST_F(observed_reads, add_up_over_lanes_and_clients_and_stay_when_a_client_is_gone) {
-    settings.lanes = 2;
+TEST_F(observed_reads, add_up_over_clients_and_stay_when_a_client_is_gone) {
     std::optional<async_client> first{settings};
     async_client second{settings};
     std::uint64_t each = 0;
@@ -63,7 +62,7 @@ TEST_F(observed_reads, add_up_over_lanes_and_clients_and_stay_when_a_client_is_g
     };
     expect_all(page());
     first.reset();
-    poll_until("the end of both its lanes", [&] { return page().sum("valkeyxx_clients") == 2; });
+    poll_until("the end of the client", [&] { return page().sum("valkeyxx_clients") == 1; });
     expect_all(page());
 }
 

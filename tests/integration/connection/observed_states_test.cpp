@@ -15,13 +15,12 @@ namespace {
 
 using namespace commands;
 
-TEST(observed_states, are_the_worst_of_all_lanes_and_each_change_is_logged_and_counted) {
+TEST(observed_states, are_shown_and_each_change_is_logged_and_counted) {
     valkey_server node;
     node.wait();
     const auto book = std::make_shared<log_book>();
     const auto counts = std::make_shared<metrics>();
     config settings = with_long_limits(with_usual_timers(config_to(node.port())));
-    settings.lanes = 2;  // all commands have the same key, so one lane sees nothing
     settings.watcher = std::make_shared<observers>(std::vector<std::shared_ptr<observer>>{
         counts, std::make_shared<log_observer>([book](const log_record& r) { book->write(r); })});
     async_client client{settings};

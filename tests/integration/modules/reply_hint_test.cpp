@@ -64,7 +64,7 @@ struct reply_hints : ::testing::TestWithParam<std::size_t> {
 
     const std::vector<std::string> keys{"a", "b", "c", "d", "e", "f"};
     client c{url()};
-    async_client async{url() + "&lanes=2"};
+    async_client async{url()};
 };
 INSTANTIATE_TEST_SUITE_P(spaces, reply_hints, ::testing::Values(0U, 1'000'000U));
 

@@ -197,9 +197,7 @@ TEST_P(own_writes, are_read_from_the_primary_until_the_replica_has_them) {
     }
 }
 
-// A script runs in the lane of the key that it declares, whatever keys it writes.
-TEST_P(own_writes, of_one_lane_are_seen_by_the_others) {
-    settings.lanes = 4;
+TEST_P(own_writes, include_undeclared_keys_of_scripts_and_writes_of_sessions) {
     std::vector<std::string> keys(12);
     for (auto& key : keys) key = old_key();
     const auto by_script = client_with(calls::async);
@@ -239,7 +237,6 @@ TEST_P(own_writes, include_those_of_commands_that_block) {
 }
 
 TEST_P(own_writes, include_flushall) {
-    settings.lanes = 4;
     for (const calls kind : {calls::waiting, calls::async}) {
         SCOPED_TRACE(name_of(kind));
         const auto c = client_with(kind);
@@ -254,7 +251,6 @@ TEST_P(own_writes, include_flushall) {
 }
 
 TEST_P(own_writes, are_seen_by_reads_without_keys) {
-    settings.lanes = 4;
     for (const calls kind : {calls::waiting, calls::async}) {
         SCOPED_TRACE(name_of(kind));
         const auto c = client_with(kind);

@@ -66,8 +66,6 @@ std::vector<bounded_reader> readers_of(const replicated_pair& pair, const std::s
     caching.cache.enabled = true;
     config bounded_caching = bounded;
     bounded_caching.cache.enabled = true;
-    config in_lanes = bounded;
-    in_lanes.lanes = 3;
 
     const auto run = [](const command<text>& read) { return [read](const any_client& c) { return c.execute(read); }; };
     const auto in_pipeline = [](const command<text>& read) {
@@ -97,7 +95,6 @@ std::vector<bounded_reader> readers_of(const replicated_pair& pair, const std::s
         add("of a cached command", caching, run(get(key).cached(1h).at_most_stale(bound)));
         add("of a command that is cached afterwards", caching, run(get(key).at_most_stale(bound).cached(1h)));
         add("of the client with a cached command", bounded_caching, run(get(key).cached(1h)));
-        if (kind == calls::async) add("in lanes", in_lanes, run(get(key)));
     }
     return all;
 }

@@ -47,10 +47,9 @@ TEST_F(importing_node, gets_commands_for_all_keys_from_running_and_new_clients) 
     mixed_clients fresh{settings, tls};
     fresh.each([](any_client& c) { EXPECT_EQ(c.call(dbsize()), 10); });
 
-    settings.lanes = 2;
-    async_client with_lanes{settings};
-    EXPECT_EQ(execute(with_lanes, keys("*")).size(), 10U);
-    execute(with_lanes, flushall());
+    async_client with_loop{settings};
+    EXPECT_EQ(execute(with_loop, keys("*")).size(), 10U);
+    execute(with_loop, flushall());
     EXPECT_EQ(added.admin()({"DBSIZE"}), "0");
 }
 

@@ -490,10 +490,9 @@ TEST_F(topology_view, without_refresh_every_nobody_is_asked_for_nothing) {
     EXPECT_EQ(a.asked(), 1);
 }
 
-TEST_F(topology_view, command_for_a_slot_that_nobody_serves_does_not_disturb_other_lanes) {
+TEST_F(topology_view, command_for_a_slot_that_nobody_serves_does_not_disturb_other_slots) {
     a.list_slots({slots_of(100, 16383, {a.here()})});
     config c = config_for({&a});
-    c.lanes = 2;
     c.refresh_interval = 0ms;  // the command asks for the next topology as soon as it sees that one does not help
     c.command_timeout = stretched(2s);
     async_cluster client{c};

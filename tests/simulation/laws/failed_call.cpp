@@ -90,13 +90,11 @@ failed_call::failed_call(const stage& of, const call_record& r)
         siblings.push_back(&other);
         nodes |= run.nodes_for(other);
     }
-    // A session may be in another lane than other calls for its key.
-    const way widest = run.settings().lanes == 1 ? way::session : way::transaction;
-    const call_record* at_owner = last_success_before(run, r, widest, r.started);
+    const call_record* at_owner = last_success_before(run, r, way::session, r.started);
     // Behind one address, a new connection can reach the successor first. The shared one is left when it is suspected.
     if (at_owner != nullptr && run.plan.is_single_server() && needs_own_connection(run, *at_owner) &&
         !needs_own_connection(run, r))
-        at_owner = last_success_before(run, r, widest, r.started - run.settings().suspect_after);
+        at_owner = last_success_before(run, r, way::session, r.started - run.settings().suspect_after);
     if (at_owner != nullptr) informed = at_owner->started;
     wrongly_named = node_of_error(run, failure) & named_by_primary(*this);
     former_nodes =

@@ -100,8 +100,8 @@ bool is_behind_unanswered_confirmed_write(const failed_call& f) {
            });
 }
 
-// Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
-// lane keeps its own state of a node, which is that of its shared connection.
+// Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. The
+// state of a node is that of its shared connection.
 bool has_answered_since_trouble(const failed_call& f) {
     // It needs other nodes or connections, too.
     if (f.call.what == verb::wait || (f.call.is_keyless() && f.run.plan.is_cluster())) return false;
@@ -111,11 +111,9 @@ bool has_answered_since_trouble(const failed_call& f) {
         // The client does not know the slot of this command, and a node that loads its data runs some.
         if (r.module_command != nullptr && (r.options.target != aim::none || !f.run.plan.is_cluster())) return false;
         const sighting* const run = r.last_run();
-        const bool by_same_key = r.key == f.call.key && !f.call.is_keyless() && f.call.how < way::session;
-        const bool is_same_lane = f.run.settings().lanes == 1 || by_same_key;
         // PUBLISH works while the cluster is down.
-        return r.by == f.call.by && is_same_lane && !r.publishes() && r.succeeded() && r.ended_before(f.call) &&
-               run != nullptr && run->when <= *r.done && run->by->index() == f.call.primary &&
+        return r.by == f.call.by && !r.publishes() && r.succeeded() && r.ended_before(f.call) && run != nullptr &&
+               run->when <= *r.done && run->by->index() == f.call.primary &&
                f.run.history.during(all_nodes, run->when + 1us, f.ended) == 0 &&
                !needs_own_connection(f.run, r);  // last, since it searches all calls
     });
@@ -178,8 +176,8 @@ bool has_met_limit(const failed_call& f) {
         return c.max_reply_bytes < large_value && std::ranges::any_of(f.siblings, reads_large_value);
     const bool is_late = f.call.failed_with(errc::timed_out);
     if (!is_late && !f.call.failed_with(errc::queue_full)) return false;
-    // Each lane has its share of a limit, and a shard of a cluster has half of that.
-    const std::size_t share = c.max_in_flight / c.lanes / (f.run.plan.is_cluster() ? 2 : 1);
+    // A shard of a cluster has half of the limit.
+    const std::size_t share = c.max_in_flight / (f.run.plan.is_cluster() ? 2 : 1);
     // Writes that wait for an announced failover leave an eighth to the reads.
     const std::size_t room = !f.call.reads() && held_until(f.run, f.call) ? share - share / 8 : share;
     const bool has_wait = f.call.what == verb::wait || is_behind_wait(f);  // it has a part for each connection
@@ -191,7 +189,7 @@ bool has_met_limit(const failed_call& f) {
         return true;
     const auto is_exclusive = [&f](const call_record& r) { return needs_own_connection(f.run, r); };
     return is_late && c.max_exclusive_connections != config{}.max_exclusive_connections && is_exclusive(f.call) &&
-           commands_beside(f, is_exclusive) > c.max_exclusive_connections / c.lanes;
+           commands_beside(f, is_exclusive) > c.max_exclusive_connections;
 }
 
 bool wait_cannot_count(const failed_call& f) {
@@ -281,19 +279,9 @@ bool is_lost_with_its_node(const failed_call& f, const plain_outcome& plain) {
     return f.run.plan.has_sentinels() && (plain.met & changing) != 0;
 }
 
-// A session cannot follow a redirect. One in a lane could have begun at the primary that another lane knew. In RESP2,
-// a lane may have reached that primary without knowing that it is another server.
+// A session cannot follow a redirect.
 bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain) {
-    if (f.call.how < way::session) return false;
-    const auto knew_primary = [&f](const call_record& r) {
-        return r.by == f.call.by && r.done && *r.done < f.began && !r.seen.empty() &&
-               r.seen.back().by->index() == f.call.primary && r.seen.back().as_primary;
-    };
-    const config& c = f.run.settings();
-    const bool could_know = c.lanes != 1 && (c.protocol != 2 || !f.run.plan.is_single_server()) &&
-                            std::ranges::any_of(f.run.calls.all(), knew_primary);
-    const bool is_primary_usable = plain.done_with_retries <= f.call.deadline;
-    return (plain.met & changing) != 0 || (f.was_redirected() && !(could_know && is_primary_usable));
+    return f.call.how >= way::session && ((plain.met & changing) != 0 || f.was_redirected());
 }
 
 // A client that hears no announcements asks each second, and one that has lost a sentinel asks at once. If such a round

@@ -111,18 +111,9 @@ const call_record* result_of(const stage& s, const call_record& write) {
     return exec == all.end() ? nullptr : &*exec;
 }
 
-bool has_lane_of_its_key(const stage& s, const call_record& write) {
-    if (s.settings().lanes == 1) return true;
-    const auto has_several_slots = [&write](const call_record& r) {
-        return r.batch == write.batch && r.what == verb::read_many;
-    };
-    return write.how < way::session && (s.plan.is_cluster() || std::ranges::none_of(s.calls.all(), has_several_slots));
-}
-
 // If both were in progress at once, they have an order only within a burst or a pipeline. The rules for refusals decide
 // about a run on a connection that the client still has.
 bool must_run_first(const stage& s, const call_record& failed, const sighting& run, const call_record& later) {
-    if (!has_lane_of_its_key(s, failed) || !has_lane_of_its_key(s, later)) return false;
     if (result_of(s, failed)->ended_before(later)) return true;
     const bool is_in_burst = failed.burst != 0 && failed.burst == later.burst;
     const bool is_in_pipeline = failed.how == way::pipeline && failed.batch == later.batch;

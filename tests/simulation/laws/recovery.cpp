@@ -105,8 +105,6 @@ class examination {
 
     // Any member of a cluster passes a message on. Otherwise only the primary does.
     void publish() {
-        // A lane checks its server when it publishes, and this one may not have done so since the faults.
-        if (stage_.plan.is_single_server() && stage_.settings().lanes > 1) calls_.run(plain(verb::publish, 0));
         const call_record& r = calls_.run(plain(verb::publish, 0));
         const sighting* const run = r.last_run();
         const bool arrives =

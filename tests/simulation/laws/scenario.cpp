@@ -133,8 +133,6 @@ void draw_configuration(scenario& s, dice& random) {
         c.max_in_flight = random.between<std::size_t>(2, 20);
         c.when_full = random.percent(70) ? full_policy::wait : full_policy::fail;
     }
-    if (!s.synchronous && random.percent(20)) c.lanes = random.between<std::size_t>(2, 3);
-    c.lanes = std::min({c.lanes, c.max_exclusive_connections, c.max_in_flight / 2});
     c.channels_by_slot = random.percent(35);
     c.limit_by_latency = !random.percent(10);
     c.sentinel_events = !random.percent(15);

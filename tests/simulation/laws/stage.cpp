@@ -27,17 +27,8 @@ std::string stage::channel_of(channel_kind kind) const {
 }
 
 node_set stage::first_contacts(const call_record& r) const {
-    // Each lane gets its own topology. Until a seed has said what kind of server it is, errors name no node.
-    const bool has_no_connection =
-        r.failure && (*r.failure == errc::cannot_connect || *r.failure == errc::authentication_failed);
-    const bool is_in_new_lane =
-        settings().lanes > 1 && r.failure &&
-        (r.failed_with(errc::no_topology) || r.failure->message().find("for a topology") != std::string::npos ||
-         r.failure->text().find("whether it is a node of a cluster") != std::string::npos ||
-         (has_no_connection && r.failure->node().empty()));
     const bool has_topology = std::ranges::any_of(calls.all(), [&](const call_record& other) {
-        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started &&
-               (!is_in_new_lane || share_a_slot(r, other));
+        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started;
     });
     return has_topology ? 0 : all_nodes;
 }

@@ -21,26 +21,22 @@ SCENARIO(former_primary, reads_go_on_at_a_full_server_that_refuses_writes) {
     EXPECT_EQ(ending, "ok");
 }
 
-SCENARIO(former_primary, all_lanes_follow_the_redirect_that_one_has_got) {
+SCENARIO(former_primary, a_session_follows_the_redirect_that_a_command_has_got) {
     deployment servers{one_server_with_replica};
-    async_client c{servers.settings("lanes=2")};
+    async_client c{servers.settings()};
     servers.replica().take_over();
     pass(1s);
     call(c, set("k", "1")).value();
-    std::string endings;
-    for (int lane = 0; lane < 2; ++lane) {
-        async_session own = c.new_session();
-        call(own, raw("WATCH", "k")).value();
-        endings += ending_of(call(own, get("k"))) + ";";
-    }
-    EXPECT_EQ(endings, "ok;ok;");
+    async_session own = c.new_session();
+    call(own, raw("WATCH", "k")).value();
+    EXPECT_EQ(ending_of(call(own, get("k"))), "ok");
 }
 
-SCENARIO_FOR(former_primary, log_and_metrics_report_a_redirect_as_one_failover, int lanes, 1, 3) {
+SCENARIO(former_primary, log_and_metrics_report_a_redirect_as_one_failover) {
     deployment servers{one_server_with_replica};
     std::vector<std::string> events;
     const auto counts = std::make_shared<metrics>();
-    config settings = servers.settings("lanes=" + std::to_string(lanes));
+    config settings = servers.settings();
     settings.watcher = std::make_shared<observers>(std::vector<std::shared_ptr<observer>>{
         counts, std::make_shared<log_observer>([&](const log_record& r) { events.emplace_back(r.event); })});
     async_client c{settings};
@@ -78,9 +74,9 @@ SCENARIO(former_primary, write_with_a_record_and_without_retries_follows_the_red
 }
 
 // A primary and its replica redirect to each other for 3.5 s.
-SCENARIO(former_primary, sessions_in_two_lanes_outlast_a_redirect_loop) {
+SCENARIO(former_primary, two_sessions_outlast_a_redirect_loop) {
     deployment servers{three_shards};
-    async_cluster c{servers.settings("lanes=2")};
+    async_cluster c{servers.settings()};
     call(c, get("b")).value();
     simulation::node& owner = servers.primary().node();
     simulation::node& other = servers.replica().node();

@@ -58,9 +58,9 @@ SCENARIO_FOR(one_host, that_is_down_fails_a_call_after_its_retries, client_kind 
     EXPECT_LT(first.took(), 1s);
 }
 
-SCENARIO(one_host, with_lanes_keeps_the_order_of_a_command_for_several_slots_in_a_cluster) {
+SCENARIO(one_host, keeps_the_order_of_a_command_for_several_slots_in_a_cluster) {
     deployment servers{three_shards};
-    async_client c{asking(servers, "lanes=2")};
+    async_client c{asking(servers)};
     EXPECT_EQ(ending_of(call(c, incr("a"))), "ok");
     for (const char* const first : {"a", "b"}) {
         const auto removed = start(c, del(first, "a", "b"));
@@ -70,18 +70,6 @@ SCENARIO(one_host, with_lanes_keeps_the_order_of_a_command_for_several_slots_in_
         EXPECT_EQ(a.get().value(), 1);
         EXPECT_EQ(b.get().value(), 1);
     }
-}
-
-SCENARIO(one_host, is_the_same_kind_of_server_for_all_lanes) {
-    deployment servers{three_shards};
-    async_client c{asking(servers, "lanes=2")};
-    call(c, incr("b")).value();
-    servers.primary().node().forbidden.insert("CLUSTER|SLOTS");
-    const auto in_other_lane = start(c, incr("a"));
-    pass(100ms);
-    servers.primary().node().forbidden.clear();
-    static_cast<void>(in_other_lane.get());
-    EXPECT_EQ(ending_of(call(c, incr("a"))), "ok");
 }
 
 SCENARIO(one_host, that_is_down_fails_only_the_calls_without_retries_at_once) {

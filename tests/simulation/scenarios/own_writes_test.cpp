@@ -4,7 +4,7 @@
 namespace valkeyxx::scenarios::own_writes_test {
 namespace {
 
-// Of the first shard, and so many that each lane has some.
+// Of the first shard.
 const std::vector<std::string> keys = [] {
     std::vector<std::string> all{"b"};
     for (int i = 0; all.size() < 24; ++i) {
@@ -58,18 +58,14 @@ SCENARIO_FOR(own_writes, are_missed_without_the_option, const layout& servers, o
 SCENARIO_FOR(own_writes, include_those_that_have_no_reply_yet, const layout& servers, one_server_with_replica,
              three_shards, three_sentinels) {
     replicated shard{servers};
-    for (const std::size_t lanes : {1U, 4U}) {
-        SCOPED_TRACE(lanes);
-        shard.settings.lanes = lanes;
-        auto c = shard.client_of_stalled_replica(asynchronous);
-        std::vector<pending_text> reads;
-        for (const auto& key : keys) {
-            start(c, set(key, "new"));
-            reads.push_back(start(c, get(key)));
-        }
-        for (const auto& each : reads) EXPECT_EQ(each.get().value(), "new");
-        shard.read_until_replica_answers(c, untouched, "old");
+    auto c = shard.client_of_stalled_replica(asynchronous);
+    std::vector<pending_text> reads;
+    for (const auto& key : keys) {
+        start(c, set(key, "new"));
+        reads.push_back(start(c, get(key)));
     }
+    for (const auto& each : reads) EXPECT_EQ(each.get().value(), "new");
+    shard.read_until_replica_answers(c, untouched, "old");
 }
 
 SCENARIO_FOR(own_writes, include_one_that_is_not_confirmed, const layout& servers, one_server_with_replica,

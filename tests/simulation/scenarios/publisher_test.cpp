@@ -49,7 +49,7 @@ struct publisher {
 };
 
 SCENARIO_FOR(publisher, stays_at_a_node_that_has_only_stalled, const char* options, "", "channels_by_slot=yes",
-             "lanes=2", "protocol=2", "when_down=fail", "repeat=at_least_once", "repeat=exactly_once") {
+             "protocol=2", "when_down=fail", "repeat=at_least_once", "repeat=exactly_once") {
     server& used = begin_with(options);
     used.stop();
     publish_for(1500ms);

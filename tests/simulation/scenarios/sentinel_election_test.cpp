@@ -46,7 +46,7 @@ struct election {
 };
 
 SCENARIO_FOR(election, sends_each_kind_of_write_to_the_new_primary, const char* options, "", "repeat=exactly_once",
-             "lanes=2", "max_retries=0", "read_from=prefer_replica") {
+             "max_retries=0", "read_from=prefer_replica") {
     async_client c{servers.settings(options)};
     announce_to(c);
     std::vector<pending<result<value>>> writes;

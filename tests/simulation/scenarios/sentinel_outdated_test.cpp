@@ -259,9 +259,8 @@ SCENARIO_FOR(outdated_name, is_left_by_a_subscriber, const char* options, "", "p
     EXPECT_EQ(old.count_of("SUBSCRIBE"), 1);
 }
 
-SCENARIO_FOR(outdated_name, is_left_by_confirmed_writes, const char* options, "confirmed_by=1",
-             "confirmed_by=1&lanes=2") {
-    async_client c{servers.settings(options)};
+SCENARIO(outdated_name, is_left_by_confirmed_writes) {
+    async_client c{servers.settings("confirmed_by=1")};
     call(c, set("k", "1")).value();
     lead_elsewhere();
     servers.world().nodes.publish_names_after(1s);

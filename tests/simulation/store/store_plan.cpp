@@ -52,20 +52,17 @@ void draw_store_settings(store_plan& s, dice& random) {
 }
 
 void draw_store_callers(store_plan& s, dice& random) {
-    const bool has_lanes = random.percent(15);
     for (auto left = random.between(2, 3); left != 0; --left) {
         const bool synchronous = random.percent(30);
-        s.clients.push_back({.synchronous = synchronous,
-                             .calls_at_once = random.between<std::size_t>(1, synchronous ? 2 : 8),
-                             .lanes = has_lanes && !synchronous ? 2U : 1U});
+        s.clients.push_back(
+            {.synchronous = synchronous, .calls_at_once = random.between<std::size_t>(1, synchronous ? 2 : 8)});
     }
     s.keys = random.between<std::size_t>(2, s.servers.keys);
     s.think = random.between(duration{50ms}, duration{400ms});
     histories::workload_plan& w = s.work;
     w.replicas = s.servers.client.confirmed_by;
-    w.any_slots = s.servers.single && !has_lanes;
-    // With lanes, the client cannot know which lane has the key of such a command.
-    if (!has_lanes && random.percent(25)) w.unlisted_append = "SIM.APPEND";
+    w.any_slots = s.servers.single;
+    if (random.percent(25)) w.unlisted_append = "SIM.APPEND";
     for (int* const share : {&w.named_percent, &w.apart_percent, &w.session_percent})
         *share = random.percent(50) ? 0 : random.between(2, 15);
     w.hurried_percent = 40;

@@ -18,7 +18,6 @@ struct client_plan {
     bool synchronous = false;
     /// Its threads, or the calls that an asynchronous one has in progress at most.
     std::size_t calls_at_once = 1;
-    std::size_t lanes = 1;
 };
 
 struct store_plan {

@@ -55,8 +55,7 @@ class store_run {
         std::vector<std::unique_ptr<laws::tested_client>> clients;
         std::vector<std::shared_ptr<simulated_thread>> threads;
         for (const client_plan& p : plan_.clients) {
-            config c = plan_.servers.client;
-            c.lanes = p.lanes;
+            const config& c = plan_.servers.client;
             clients.push_back(p.synchronous ? laws::make_synchronous_client(c) : laws::make_asynchronous_client(c));
             for (std::size_t i = 0; i < (p.synchronous ? p.calls_at_once : 1); ++i) {
                 threads.push_back(world_.computer.start_thread(

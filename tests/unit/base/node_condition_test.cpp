@@ -1,4 +1,4 @@
-// What several lanes or clients know about one node, taken together.
+// What several clients know about one node, taken together.
 #include "base/node_condition.hpp"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ TEST(node_condition, has_the_highest_latency_and_the_sum_of_the_limits) {
     node_stats all;
     base::join_condition(all, {.node = {}, .suspected = true, .latency = 30ms, .in_flight_limit = 8});
     base::join_condition(all, {.node = {}, .latency = 2ms, .in_flight_limit = 5});
-    base::join_condition(all, {});  // a lane that has not used the node
+    base::join_condition(all, {});  // a client that has not used the node
     EXPECT_TRUE(all.suspected);
     EXPECT_EQ(all.latency, 30ms);
     EXPECT_EQ(all.in_flight_limit, 13U);
@@ -43,7 +43,7 @@ TEST(node_condition, has_the_largest_known_lag_and_the_smallest_share_of_reads) 
     EXPECT_EQ(all.lag, 0ms);
     base::join_condition(all, {.node = {}, .lag = 700ms, .read_share = 0.25});
     base::join_condition(all, {.node = {}, .lag = 20ms, .read_share = 0.5});
-    base::join_condition(all, {});  // a lane that has not used the node
+    base::join_condition(all, {});  // a client that has not used the node
     EXPECT_EQ(all.lag, 700ms);
     EXPECT_EQ(all.read_share, 0.25);
 }

@@ -73,8 +73,6 @@ TEST(checked_config, refuses_values_just_outside_their_limits) {
         [](config& c) { c.max_reply_bytes = 65'535; },
         [](config& c) { c.max_reply_values = 1023; },
         [](config& c) { c.max_exclusive_connections = 0; },
-        [](config& c) { c.lanes = 0; },
-        [](config& c) { c.lanes = 65; },
         [](config& c) { c.reads = read_from::same_zone; },
         [](config& c) { c.service = "mymaster"; },
     };
@@ -163,7 +161,6 @@ TEST(checked_config, takes_values_at_their_limits) {
     c.max_retries = c.max_redirects = 0;
     c.max_reply_bytes = 65'536;
     c.max_reply_values = 1024;
-    c.lanes = 64;
     EXPECT_EQ(thrown_by([&] { return checked(c, layout::cluster); }), std::nullopt);
 }
 

@@ -91,7 +91,6 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"connect_timeout", text(c.connect_timeout)},
             {"dynamic_seeds", text(c.dynamic_seeds)},
             {"framework", text(c.framework)},
-            {"lanes", text(c.lanes)},
             {"limit_blocking", text(c.limit_blocking)},
             {"limit_by_latency", text(c.limit_by_latency)},
             {"blocking_check_interval", text(c.blocking_check_interval)},

@@ -117,7 +117,6 @@ const std::vector<other_value> other_values{
     {"dynamic_seeds", "no", "0"},
     {"exclusive_idle_timeout", "8s", "8000 ms"},
     {"framework", "orm_v2", "orm_v2"},
-    {"lanes", "4", "4"},
     {"limit_blocking", "yes", "1"},
     {"limit_by_latency", "no", "0"},
     {"max_bytes_in_flight", "4294967296", "4294967296"},
@@ -267,6 +266,14 @@ TEST(url, an_unknown_option_is_refused_and_the_nearest_named) {
     unknown("max_redirect", "max_redirects");
     unknown("sentinel_passwort", "sentinel_password");
     unknown("sll", "ssl");
+}
+
+TEST(url, with_lanes_is_refused_and_names_the_remedy) {
+    for (const auto* url : {"valkey://h?lanes=4", "valkey+cluster://a,b?protocol=2&lanes=1"}) {
+        EXPECT_EQ(refusal(url),
+                  "there is no option lanes, leave it out: a client has one event loop; to use several cores, create "
+                  "one client for each core");
+    }
 }
 
 TEST(url, an_unknown_option_is_named_where_it_cannot_be_part_of_a_password) {

@@ -59,7 +59,7 @@ TEST(own_writes, concern_the_reads_that_could_see_them) {
     const auto writes = std::make_unique<own_writes>();
     EXPECT_EQ(writes->last_write(all, 5), never);
     writes->written(slot_1, 5, start + 2s);
-    writes->written(slot_1, 5, start + 1s);  // from another lane
+    writes->written(slot_1, 5, start + 1s);  // an earlier time does not count
     EXPECT_EQ(writes->last_write(slot_1, 5), start + 2s);
     EXPECT_EQ(writes->last_write(slot_2, 5), never);
     EXPECT_EQ(writes->last_write(all, 5), start + 2s);

@@ -319,31 +319,6 @@ TEST_F(router_test, default_node_is_a_primary_that_stays_until_it_fails_or_fails
     EXPECT_EQ(r.at(r.default_node()), at(12)) << "a replica that somebody chose stays";
 }
 
-TEST_F(router_test, default_node_can_be_chosen_before_the_topology_has_it) {
-    router late{1};
-    late.set_default_node(late.intern(at(2)));
-    EXPECT_EQ(late.default_node(), no_node);
-    late.adopt(two_shards(), late.tick());
-    EXPECT_EQ(late.at(late.default_node()), at(2));
-    EXPECT_EQ(late.at(late.implied_node()), at(2));
-
-    const shard_map joined{{{.primary = node(1), .replicas = {}, .slots = {{0, 99}}},
-                            {.primary = node(2), .replicas = {}, .slots = {{100, 149}}},
-                            {.primary = node(3), .replicas = {}, .slots = {{150, 199}}}}};
-    r.set_default_node(r.intern(at(1)));
-    r.set_default_node(r.intern(at(3)));
-    EXPECT_EQ(r.at(r.default_node()), at(1));
-    r.adopt(two_shards(), r.tick());
-    EXPECT_EQ(r.at(r.default_node()), at(1));
-    r.adopt(joined, r.tick());
-    EXPECT_EQ(r.at(r.default_node()), at(3));
-
-    late.set_default_node(late.intern(at(3)));
-    late.set_default_node(late.intern(at(1)));
-    late.adopt(joined, late.tick());
-    EXPECT_EQ(late.at(late.default_node()), at(1)) << "the last choice counts";
-}
-
 TEST_F(router_test, command_that_changes_its_node_has_one_if_it_was_chosen_or_is_the_only_one) {
     (void)r.default_node();
     EXPECT_EQ(r.implied_node(), no_node) << "the client has chosen it";

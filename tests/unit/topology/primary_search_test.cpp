@@ -231,15 +231,6 @@ TEST_F(a_search, lets_subscriptions_outlast_a_short_loss_of_the_link) {
     EXPECT_FALSE(search.keeps_listeners(false, now + 6s));
 }
 
-TEST_F(a_search, asks_the_url_again_when_another_lane_has_found_the_successor_there) {
-    begin({.what = sign::redirect, .run_id = "old", .named = named});
-    answer(url, role::replica, "old", named);
-    EXPECT_THAT(search.doubt({.what = sign::other_lane, .run_id = "old", .named = url}, now), ElementsAre(url));
-    EXPECT_FALSE(search.is_over());
-    answer(url, role::primary, "new");
-    EXPECT_EQ(finish().successor, url);
-}
-
 TEST_F(a_search, holds_no_call_for_an_address_that_was_silent_before) {
     fail_after_redirect();
     begin({.what = sign::redirect, .run_id = "old", .named = named});

@@ -56,7 +56,7 @@ std::uint64_t& counter_of(read_stats& all, read_reason why) noexcept {
 
 replica_reads::replica_reads(engine& e)
     : engine_{e},
-      writes_{e.settings().read_own_writes ? std::make_shared<routing::own_writes>() : nullptr},
+      writes_{e.settings().read_own_writes ? std::make_unique<routing::own_writes>() : nullptr},
       usual_bound_{e.settings().max_staleness.count() != 0 ? bound{e.settings().max_staleness} : std::nullopt},
       has_had_promises_{writes_ || usual_bound_} {}
 

@@ -18,9 +18,6 @@ class replica_reads {
   public:
     explicit replica_reads(engine& e);
 
-    /// For a lane, before it is used.
-    void share_writes_with(const replica_reads& first_lane) noexcept { writes_ = first_lane.writes_; }
-
     // --- the client's own writes ---
 
     /// Called for every request that is prepared. The slot in its facts must not change until its end, or until
@@ -76,7 +73,7 @@ class replica_reads {
     [[nodiscard]] routing::reader choose(const request& r, io::time_point now) noexcept;
 
     engine& engine_;
-    std::shared_ptr<routing::own_writes> writes_;  // null: without config::read_own_writes
+    std::unique_ptr<routing::own_writes> writes_;  // null: without config::read_own_writes
     const bound usual_bound_;
     bool has_had_promises_;
     // By primary. Only tracked reads keep the checks of its shard going, so one is needed from time to time.

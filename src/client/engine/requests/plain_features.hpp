@@ -26,7 +26,7 @@ class plain_features {
     /// Whether the client has config::confirmed_by, or has had a confirmed write.
     [[nodiscard]] bool has_confirmed_writes() const noexcept { return confirms_; }
     void note_confirmed_write() noexcept { confirms_ = any_ = true; }
-    /// False: an observer, other lanes or other clients must learn of a command within its call.
+    /// False: an observer, a shared cache or config::read_own_writes learns of each command within its call.
     [[nodiscard]] bool allows_staging() const noexcept { return !traces_ && !tracks_writes_; }
 
     /// The connection for a command, as node_connections::place_of(); that of `no_node`: the command must be tracked.

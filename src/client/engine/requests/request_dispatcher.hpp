@@ -56,7 +56,7 @@ class request_dispatcher final {
     node_queries queries_{engine_};
     command_resolver resolver_;
     std::size_t answers_due_ = 0;
-    std::set<command_id> warned_of_;  // without keys, so the first lane of a client runs all of them
+    std::set<command_id> warned_of_;
 };
 
 }  // namespace valkeyxx::clients

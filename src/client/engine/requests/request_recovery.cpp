@@ -124,7 +124,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
     const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
     hooks::sent_again(engine_, r, from, s);
-    if (engine_.router().tick() != before) note_move(said);
+    if (engine_.router().tick() != before) note_move();
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
@@ -187,10 +187,8 @@ void request_recovery::seek_successor(const request& r, routing::redirect& said,
 }
 
 // The router has applied a MOVED or a REDIRECT, whether the command follows it now or after a wait.
-void request_recovery::note_move(const routing::redirect& said) {
-    engine_.topology().edited();
-    engine_.topology().note_departures();
-    if (said.kind == routing::rejection::moved) engine_.updater().slot_moved(said.slot);
+void request_recovery::note_move() {
+    engine_.topology().followed_move();
     engine_.preparer().review_reader();
 }
 

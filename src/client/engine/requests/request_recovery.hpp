@@ -50,7 +50,7 @@ class request_recovery final : public request_events {
     // @param read  what plain_features::choose() has noted in it
     void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
     [[nodiscard]] routing::redirect read_refusal(const request& r, std::string_view text, retry_on retries);
-    void note_move(const routing::redirect& said);
+    void note_move();
     [[nodiscard]] bool keeps_its_place(request& r, const routing::step& s);
     void go_on_after(request& r, const routing::redirect& said, routing::node_id from, const routing::step& s);
     // Sends a wrapped command again, without counting a retry.

@@ -147,7 +147,7 @@ void known_topology::follow_change(bool reports_now) {
     edited(true);
     note_departures();
     why_no_map_.reset();
-    if (engine_.report().active() && updater_->reports_topology()) reports_now ? report() : report_soon();
+    if (engine_.report().active()) reports_now ? report() : report_soon();
     leave_former_nodes();
     engine_.nodes().close_unneeded();
     engine_.exclusive().close_unneeded();
@@ -184,31 +184,11 @@ void known_topology::promoted(routing::node_id replica) {
     if (!engine_.router().promoted(replica)) return;
     updater_->patched(io::clock::now(), replica);
     follow_change(false);
-    for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
-        if (engine_.router().primary(slot) != replica) continue;
-        updater_->slot_moved(slot);
-        break;
-    }
 }
 
-void known_topology::heard_of_move(std::uint16_t slot, const endpoint& to) {
-    if (!engine_.router().ready()) return;  // the first topology will include it
-    const routing::node_id node = engine_.router().intern(to);
-    if (engine_.router().primary(slot) == node) return;
-    const bool failover = engine_.router().is_replica(node);
-    engine_.router().moved(slot, node);
-    if (failover) {
-        follow_change(false);
-    } else {
-        edited();
-        note_departures();
-    }
-}
-
-void known_topology::followed_move(std::uint16_t slot) {
+void known_topology::followed_move() {
     edited();
     note_departures();
-    updater_->slot_moved(slot);
 }
 
 }  // namespace valkeyxx::clients

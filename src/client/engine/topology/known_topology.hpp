@@ -2,12 +2,10 @@
 // enough for a request. The topology_updater, which it owns, fetches new ones. Requires the engine's lock.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 
 #include "client/connection/request.hpp"
-#include "client/engine/topology/other_lanes.hpp"
 #include "client/engine/topology/topology_updater.hpp"
 
 #include <valkeyxx/detail/layout.hpp>
@@ -62,11 +60,8 @@ class known_topology final : private timed {
     void missing(const error& why, bool may_pass = false);
     /// A replica reports that it is a primary now. Only a cluster client believes this.
     void promoted(routing::node_id replica);
-    /// Another lane of the client has learned that the node at `to` is the primary of the slot.
-    void heard_of_move(std::uint16_t slot, const endpoint& to);
-    /// A subscription has learned that the slot has another primary, which the router has applied.
-    void followed_move(std::uint16_t slot);
-    [[nodiscard]] other_lanes& lanes() noexcept { return lanes_; }
+    /// A command or a subscription has learned that a slot has another primary, which the router has applied.
+    void followed_move();
 
   private:
     [[nodiscard]] shard_map map_of_seeds() const;
@@ -80,7 +75,6 @@ class known_topology final : private timed {
 
     engine& engine_;
     bool replicas_wanted_;
-    other_lanes lanes_;
     std::unique_ptr<topology_updater> updater_;
     std::unique_ptr<topology_updater> former_updater_;
     std::shared_ptr<const shard_map> map_;  // a copy of the router's topology, made when requested

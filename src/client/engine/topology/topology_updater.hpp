@@ -6,7 +6,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -53,11 +52,6 @@ class topology_updater {
 
     /// A new topology is in use. It need not come from this updater.
     virtual void map_changed(io::time_point /*now*/) {}
-    /// A node has reported that the slot has another primary, which the router has applied. After a failover: one of
-    /// the slots of the shard.
-    virtual void slot_moved(std::uint16_t /*slot*/) noexcept {}
-    /// Whether the observer learns of new topologies from this engine. Of the lanes of a client, one reports them.
-    [[nodiscard]] virtual bool reports_topology() const noexcept { return true; }
     /// A read is about to go to any node of this primary's shard. Returns until when it should wait for the first check
     /// of the replicas. The end of that check releases the requests in the retry queue.
     [[nodiscard]] virtual io::time_point reads_from(routing::node_id /*primary*/, io::time_point now) { return now; }
@@ -76,8 +70,6 @@ class topology_updater {
                                                      const request& /*r*/) {
         return routing::successor::not_sought;
     }
-    /// Another lane of the client has found a new single server at this address.
-    virtual void heard_of_primary(const endpoint& /*at*/) {}
     /// The client's first connection has reached a replica.
     virtual void began_at_replica() noexcept {}
     /// The client uses the node in a way that succeeds at a wrong node, too. `no_node`: the primaries of some slots.

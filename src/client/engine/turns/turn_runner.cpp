@@ -272,25 +272,25 @@ void turn_runner::take_back_completions() noexcept {
     }
 }
 
-void turn_runner::close_and_tell(bool waits) {
+void turn_runner::close_and_tell() {
     std::unique_lock lock{engine_.mutex()};
     take_back_completions();
     engine_.close();
     end_turn(lock);
-    if (!waits || completing_anywhere()) return;
+    if (completing_anywhere()) return;
     // Not for completions that begin later: they may start commands, which are refused, and do so forever.
     completed_.wait(lock, [this, last = rounds_] {
         return std::none_of(completing_.begin(), completing_.end(), [last](const auto& c) { return c.round <= last; });
     });
 }
 
-void turn_runner::leave_loop(bool waits) {
+void turn_runner::leave_loop() {
     std::unique_lock lock{engine_.mutex()};
     take_back_completions();
     engine_.close();
     is_last_ = true;
     end_turn(lock);
-    while (waits && !completing_.empty() && !completing_here()) {
+    while (!completing_.empty() && !completing_here()) {
         completed_.wait(lock, [this] { return completing_.empty() || !completions_.empty(); });
         end_turn(lock);
     }

@@ -85,13 +85,10 @@ class turn_runner {
     /// Closes the engine, and runs all completions. When it returns, the completions that were running have returned,
     /// too. But if a completion of any client calls it, it does not wait for other threads, since they may be waiting
     /// for this one. The caller does not hold the lock.
-    /// @param waits  false: a completion of another lane calls it
-    void close_and_tell(bool waits = true);
-    /// How many completions were added by other completions, of any client, since the engine was closed.
-    [[nodiscard]] std::uint64_t chained() const noexcept { return chained_; }
+    void close_and_tell();
     /// For the client's destructor; the event loop may be destroyed afterwards and is not used any more. Like
     /// close_and_tell(), but also runs completions that are added meanwhile. A subscriber can still call the engine.
-    void leave_loop(bool waits = true);
+    void leave_loop();
     /// In a forked child: the completions belong to the parent, and so does the event loop.
     void inherit() noexcept;
     /// In a forked child: keeps an object of the parent, which must never be destroyed.
@@ -133,7 +130,7 @@ class turn_runner {
     std::unique_ptr<stored_replies> replies_;  // to the plain requests among them
     boost::intrusive::list<completing> completing_;
     std::uint64_t rounds_ = 0;           // counts calls of run_completions()
-    std::uint64_t chained_ = 0;          // see chained()
+    std::uint64_t chained_ = 0;          // completions that other completions, of any client, have added since stop()
     std::condition_variable completed_;  // after close(): a call of run_completions() has ended
     staged_commands staged_;
     boost::intrusive::list<pause, boost::intrusive::constant_time_size<false>> pauses_;

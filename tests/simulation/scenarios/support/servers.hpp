@@ -141,7 +141,7 @@ class deployment {
     deployment& operator=(const deployment&) = delete;
     ~deployment();
 
-    /// The defaults, except for the options, which are written as in a URL: "lanes=2&protocol=2". An observer writes
+    /// The defaults, except for the options, which are written as in a URL: "cache=yes&protocol=2". An observer writes
     /// to the trace.
     [[nodiscard]] config settings(const std::string& options = {}) const;
 
