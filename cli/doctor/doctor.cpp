@@ -133,7 +133,7 @@ int subcommand::run() const {
     if (promised && !required_.empty() && !promised->meets(wanted)) {
         const bool lacks_option = wanted == requirement::no_loss && made->confirmed_by == 0;
         complain("--require " + required_ + " is not met: " +
-                 (lacks_option ? "without confirmed_by in the URL, a plain SET waits for no replica"
+                 (lacks_option ? "without confirmed_by in the URL, a write without a record waits for no replica"
                                : "see the promise of the URL in the report"));
         return 4;
     }

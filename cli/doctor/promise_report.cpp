@@ -44,7 +44,8 @@ std::string promise_summary(const promise_verdict& verdict) {
 std::string promise_text(const promise_verdict& verdict) {
     std::string text = "\nThe promise of the URL: " + verdict.of.options() + "\n";
     if (verdict.of.confirmed_by == 0 && verdict.of.min_replicas_acknowledging > 0)
-        text += "  It covers only exactly-once writes. A plain SET waits for no replica, and can be lost.\n";
+        text +=
+            "  It covers only exactly-once writes. A write without a record waits for no replica, and can be lost.\n";
     std::vector<evidence> groups;
     for (const shard_outlook& one : verdict.shards) merge_fact(groups, severity::ok, one.primary, outlook_lines(one));
     for (const evidence& group : groups) {

@@ -345,9 +345,9 @@ class [[nodiscard]] command {
     [[nodiscard]] command repeatable() && { return std::move(made_repeatable()); }
 
     /// The same command, but it takes effect exactly once, even if its reply is lost: the client repeats it until its
-    /// deadline, and the server ignores repeated attempts. It needs a key, and a server with Lua scripts. Commands that
-    /// cannot have this fail with `invalid_argument`; those that are safe to repeat, such as SET, then run as usual.
-    /// See docs/durable-writes.md. Example: `incr("orders").exactly_once()`
+    /// deadline, and the server ignores repeated attempts. It needs a key, and a server with Lua scripts. Writes that
+    /// cannot have this fail with `invalid_argument`. If the server refuses the record, the write fails and has not
+    /// run. See docs/durable-writes.md. Example: `incr("orders").exactly_once()`
     [[nodiscard]] command exactly_once() const& { return command{*this}.effective_once(); }
     [[nodiscard]] command exactly_once() && { return std::move(effective_once()); }
 

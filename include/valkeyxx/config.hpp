@@ -36,9 +36,10 @@ enum class repeat_policy : std::uint8_t {
     /// the client repeats it even if that is not safe, so a counter may count twice. In a session, it repeats only the
     /// first command.
     at_least_once,
-    /// the client repeats it until it has a reply, and the server runs it only once. SET and similar writes get this
-    /// protection only if they are confirmed or have `exactly_once()`. Commands that cannot get it, such as those that
-    /// block, are treated as with `at_most_once`. See docs/durable-writes.md.
+    /// the client repeats it until it has a reply, and the server runs it only once. That includes SET and similar
+    /// writes, unless they have `repeatable()`. A write whose record the server refuses fails, and has not run.
+    /// Commands
+    /// that can never have a record, such as those that block, run at most once. See docs/durable-writes.md.
     exactly_once,
 };
 

@@ -69,7 +69,8 @@ bool asks_for(const option_rule& rule, const detail::call_options& own, const co
         case call_option::repeatable:
             return own.repeatable();
         case call_option::exactly_once:
-            return own.once() && !own.named() && harmful_twice(command) && command.how != handling::without_keys;
+            return own.once() && !own.named() && command.how != handling::without_keys &&
+                   (harmful_twice(command) || command.info->has(command_flags::write));
         case call_option::named_once:
             return own.named();
         case call_option::retry:
@@ -117,6 +118,10 @@ const char* misfit_of(const detail::call_options& own, const command_facts& comm
                    : "its reply cannot be cached: the command changes its keys, or its reply depends on more than "
                      "their values; leave cached() out";
     }
+    // Such as CONFIG SET, which would be sent again after a lost reply.
+    if (own.once() && command.how != handling::without_keys && second_run_of(command) == second_run::same &&
+        !is_replicated(command))
+        return "it changes the server and no key, so it can have no record: leave exactly_once() out";
     if (own.replicas() != 0 && command.how != handling::without_keys && !command.info->has(command_flags::readonly)) {
         if (!may_be_replicated(command)) return "replicas do not get this command, so it cannot have confirmed_by()";
         if (in.after_multi && command.info->id != command_id::exec)

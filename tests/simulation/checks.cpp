@@ -149,8 +149,10 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
     r.failure = why;
     completed(w, n);
     w.log([&] { return "done: " + w.commands.describe(n); });
+    // After the server's refusal of a record, the client says what to do.
+    const std::string of_server = why.text().substr(0, why.text().find(" (an exactly-once write "));
     // Of a command with keys of several slots, only one part has its number. The others may be refused, too.
-    const bool rejected = !why.text().empty() && (r.several_slots || w.commands.was_told(n, why.text()));
+    const bool rejected = !why.text().empty() && (r.several_slots || w.commands.was_told(n, of_server));
     bool expected = false;
     switch (why.which()) {
         case errc::timed_out:
@@ -180,8 +182,8 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
                        is_overtaken_out_of_order(r);
             break;
         case errc::access_denied:
-            // The reason of the last of many attempts; or its record is refused, and it is too late to go without one.
-            expected = rejected || w.settings.client.max_retries < 1000 || is_overtaken(why);
+            // The reason of the last of many attempts.
+            expected = rejected || w.settings.client.max_retries < 1000;
             break;
         case errc::authentication_failed:
             expected = rejected || is_planned(w, fault::locked_out) || w.settings.client.max_retries < 1000;
@@ -196,11 +198,7 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
         w.judgement.fail("said not to have run, but it has: " + w.commands.describe(n));
     }
     const bool gave_up = why == errc::connection_lost && r.done < r.deadline;
-    // A single server runs a write for several slots without its record once it has refused such a record.
-    const auto is_in_other_slot = [&](std::size_t key) { return w.keys.keys()[key].slot != w.keys.keys()[r.key].slot; };
-    const bool may_lack_record =
-        w.settings.single && std::ranges::any_of(r.more_keys, is_in_other_slot) && is_planned(w, fault::few_rights);
-    if (r.exactly_once && !may_lack_record && gave_up && w.settings.client.max_retries >= 1000 &&
+    if (r.exactly_once && gave_up && w.settings.client.max_retries >= 1000 &&
         why.text().find("the server closed the connection each time") == std::string::npos) {
         w.judgement.fail("ends with its connection, though it could be sent again: " + w.commands.describe(n));
     }

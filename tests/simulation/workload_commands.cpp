@@ -21,12 +21,12 @@ encoded_command workload::make(std::uint32_t caller, std::size_t key_number, std
     if (world_.settings.replica_reads && (r.what == operation::get || r.what == operation::mget)) {
         add_promises(made, r, how == touch::together);
     }
-    if (r.what != operation::append && r.what != operation::incr && r.what != operation::del) return made;
+    if (!features::needs_record(made.facts(), made.bytes())) return made;
     const bool possible = features::once_obstacle({made.bytes(), &made.facts()}, world_.settings.single) == nullptr;
     const int marked = world_.settings.once_percent;
     if (world_.settings.client.repeat == repeat_policy::exactly_once) {
         r.exactly_once = possible || r.several_slots;  // then each part is
-    } else if (possible && marked != 0 && world_.random.percent(marked)) {
+    } else if (possible && !made.facts().repeatable && marked != 0 && world_.random.percent(marked)) {
         made.take_effect_once();
         r.once = r.exactly_once = true;
     }

@@ -48,7 +48,7 @@ bool promise_verdict::meets(requirement wanted) const {
         const outcome& further = wanted == requirement::no_loss ? one.partition_loss : one.stop;
         return one.loss.answer == possible::no && further.answer == possible::no;
     };
-    if (wanted == requirement::no_loss && of.confirmed_by == 0) return false;  // a plain SET waits for no replica
+    if (wanted == requirement::no_loss && of.confirmed_by == 0) return false;  // not all writes wait for replicas
     return problems.empty() && unchecked.empty() && std::ranges::all_of(shards, is_met);
 }
 

@@ -56,7 +56,7 @@ bool prepare(engine& e, request& r) {
 
 bool prepared(engine& e, request& r) {
     if (r.is_wrapped()) {
-        once_of(e).note_script();
+        e.count_commands(-1);  // the command that it stands for has been counted
         if (r.is_confirmed()) e.plain().note_confirmed_write();
         if (r.wants(demand::for_group) && r.has_caller()) commits_of(e).begin_write(r);  // of a pipeline
     }

@@ -177,8 +177,6 @@ class request : public timed,
         bool follows_write : 1 = false;     ///< for the cache: a write of the client for its keys is in progress
         bool may_arrive : 1 = false;        ///< an earlier attempt was on a connection that the client has closed
         bool after_multi : 1 = false;       ///< of its session: the server only queues it
-        bool without_record : 1 = false;    ///< it is sent as it is, after its record was refused
-        bool in_moving_slot : 1 = false;    ///< the reason for that refusal was TRYAGAIN
         bool shares_request : 1 = false;    ///< it may be sent together with other calls: see gathered_writes
         base::flag_set<routing::overtaker> overtakers;            ///< of its order_entry, when it has ended
         routing::detour detour = routing::detour::none;           ///< whether it passes a large transfer

@@ -45,11 +45,6 @@ void once_attempts::release_earlier_records() noexcept {
     earlier_records_.clear();
 }
 
-once_order::risk once_attempts::risk_of_refusal() const noexcept {
-    using enum once_order::risk;
-    return is_safe_ ? optional : has_record_elsewhere_ ? other_slot : none;
-}
-
 // A record for any slot is in slot 0.
 void once_attempts::note_record() const noexcept {
     once_of(engine_).note_record();
@@ -107,8 +102,8 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     if (has_changed || features::is_order_error(error) || (names_others_ && features::is_slot_refusal(error)))
         return next_step::in_order;
     is_refused_ = true;
-    // If it skips its record, the once_call then sends the command without one.
-    const bool skips_record = features::skips_record_after(call.facts(), is_safe_, error);
+    // The once_call then sends the call of a pattern without its record.
+    const bool skips_record = features::is_of_pattern(call.facts()) && features::is_moving_slot_error(error);
     return (skips_record || features::is_proxy_error(error)) && !call.may_have_run_before() ? next_step::not_run
                                                                                             : next_step::as_usual;
 }

@@ -53,10 +53,6 @@ class once_attempts final : public wrapped_command {
 
     /// For a call with a name: see features::once_head::mark.
     void set_mark(features::once_record mark) { mark_ = std::make_unique<features::once_record>(std::move(mark)); }
-    /// The write is safe to repeat: see features::skips_record_after().
-    void allow_repeats() noexcept { is_safe_ = true; }
-    [[nodiscard]] bool is_safe_to_repeat() const noexcept { return is_safe_; }
-    [[nodiscard]] once_order::risk risk_of_refusal() const noexcept;
     /// The server has kept the record.
     void note_record() const noexcept;
     /// The request is sent for these.
@@ -65,6 +61,7 @@ class once_attempts final : public wrapped_command {
     [[nodiscard]] const sharing_calls* shared_by() const noexcept { return shared_by_; }
     /// Its record may be in another slot than its keys.
     void note_record_elsewhere() noexcept { has_record_elsewhere_ = true; }
+    [[nodiscard]] bool has_record_elsewhere() const noexcept { return has_record_elsewhere_; }
     /// Whether one of these two may be the reason for the error, or that its commands have different keys. The request
     /// then fails without having run.
     [[nodiscard]] bool is_due_to_sharing(std::string_view error) const noexcept;
@@ -99,7 +96,6 @@ class once_attempts final : public wrapped_command {
     std::optional<error> overtaken_;
     std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
     bool names_others_ = false;  // the last attempt does
-    bool is_safe_ = false;
     bool is_refused_ = false;
     bool has_record_elsewhere_ = false;
 };

@@ -12,6 +12,7 @@
 #include "features/exactly_once/once_replies.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
+#include "routing/retry/timeout_error.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -70,9 +71,7 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
 
 once_call::~once_call() {
     leave_order();
-    if (!reserved_) return;
-    once_of(engine_).records.give_back(*reserved_);
-    once_of(engine_).trial.end(call_);  // it has failed before its start
+    if (reserved_) once_of(engine_).records.give_back(*reserved_);
 }
 
 void once_call::prepare_call() {
@@ -102,18 +101,15 @@ void once_call::leave_out(std::size_t nth, const request& of) {
     std::erase(observed_, &of);
 }
 
-bool once_call::is_worth_splitting(const error& why) const noexcept try {
-    if (!attempts_.is_refused() || why.may_have_run() || engine_.closed()) return false;
-    return attempts_.is_due_to_sharing(why.text()) ||
-           (features::is_group(dialogue_.form()) && features::is_record_refused(why));
-} catch (const std::bad_alloc&) {
-    return false;
+bool once_call::is_worth_splitting(const error& why) const noexcept {
+    return attempts_.is_refused() && !why.may_have_run() && !engine_.closed() &&
+           attempts_.is_due_to_sharing(why.text());
 }
 
 void once_call::start_with_own_record(const error& why) noexcept {
     once_call* next = nullptr;
     try {
-        next = &substitute_alone(engine_, whole_, attempts_.is_safe_to_repeat());
+        next = &substitute_alone(engine_, whole_);
     } catch (const std::bad_alloc&) {
         return fail(why);
     }
@@ -122,11 +118,9 @@ void once_call::start_with_own_record(const error& why) noexcept {
 }
 
 void once_call::enter_order() {
-    const bool by_key =
-        !engine_.is_synchronous() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
+    const bool by_key = !engine_.is_synchronous() && !whole_.own().apart() && !features::is_of_pattern(whole_.facts());
     const bool is_followed_anyway = engine_.runs_once() && call_.is_confirmed();
-    engine_.order().once_calls().enter(place_, by_key,
-                                       is_followed_anyway ? once_order::risk::none : attempts_.risk_of_refusal());
+    engine_.order().once_calls().enter(place_, by_key, attempts_.has_record_elsewhere() && !is_followed_anyway);
     if (!call_.order.named || attempts_.earlier().empty()) return;
     features::once_records& records = once_of(engine_).records;
     reserved_ = records.take(whole_.facts().slot);
@@ -204,22 +198,16 @@ void once_call::deliver(reply_view reply) noexcept {
     whole_.on_reply(reply);
 }
 
-void once_call::make_record_optional(bool is_safe) noexcept {
-    is_optional_ = true;
-    if (is_safe) {
-        attempts_.allow_repeats();
-    } else if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart()) {
-        once_of(engine_).trial.begin(call_);
-    }
-}
-
+// A pattern waits for each reply, so its call has no order to keep.
 bool once_call::does_without_record(const error& why) noexcept {
-    const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
-    if (!is_optional_ || !attempts_.is_refused() || is_for_one_command || engine_.closed()) return false;
-    const bool is_safe = attempts_.is_safe_to_repeat();
-    const bool skips = !why.may_have_run() && features::skips_record_after(whole_.facts(), is_safe, why.text());
-    if (!skips && !once_of(engine_).note_refusal(whole_, why)) return false;
+    if (!features::is_of_pattern(whole_.facts()) || !attempts_.is_refused() || why.may_have_run() || engine_.closed())
+        return false;
     try {
+        if (features::is_record_refused(why)) {
+            once_of(engine_).note_refusal(whole_);
+        } else if (!features::is_moving_slot_error(why.text())) {
+            return false;
+        }
         unrecorded_ = std::make_unique<child_request>(engine_, *this);
         unrecorded_->take_over(whole_, whole_.facts());
     } catch (const std::bad_alloc&) {
@@ -227,18 +215,25 @@ bool once_call::does_without_record(const error& why) noexcept {
     }
     sent_ = unrecorded_.get();
     sent_->facts().route = route_;
-    sent_->order.without_record = true;
-    sent_->order.in_moving_slot = features::is_moving_slot_error(why.text());
-    if (!is_safe) once_of(engine_).need_least_replicas(*sent_);
-    leave_order();
-    once_of(engine_).trial.end(call_);
     engine_.proceed(*sent_, [&] {
-        if (!keep_order(*sent_, why)) return;
-        if (sent_->order.in_moving_slot && attempts_.keys().size() > 1) engine_.order().may_be_split(*sent_);
         engine_.count_commands(-1);
         engine_.dispatcher().start(*sent_);  // It takes the room of the refused request.
     });
     return true;
+}
+
+// The refusal may also concern one command of a transaction, or a key of the user's script.
+error once_call::with_remedy(const error& why) const {
+    const bool is_for_one_command =
+        dialogue_.form() == features::once_form::transaction && !dialogue_.beside_refusal().view().is_null();
+    if (!attempts_.is_refused() || is_for_one_command || !features::is_record_refused(why)) return why;
+    const char* const needs = features::is_script(dialogue_.form()) ? "also needs" : "needs";
+    const error explained{{.code = why.which(),
+                           .text = why.text() + " (an exactly-once write " + needs +
+                                   " Lua and the rights for records: allow what docs/security.md lists. " +
+                                   routing::way_without_record + ")",
+                           .server_code = std::string{why.server_code()}}};
+    return engine_.with_circumstances(call_, explained, executed::no);
 }
 
 // Later commands may be on the connection already. They are treated as after a lost script.
@@ -260,6 +255,7 @@ void once_call::failed(child_request& child, error why) noexcept {
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {
+        why = with_remedy(why);
         if (call_.waited.has_run) {
             if (const value* const result = attempts_.unconfirmed_result()) keep_replies(features::reply_in(*result));
         } else if (dialogue_.form() == features::once_form::transaction && by_server) {
@@ -307,7 +303,6 @@ void once_call::fail(error why) noexcept {
 
 void once_call::release() noexcept {
     leave_order();
-    once_of(engine_).trial.end(call_);
     if (reserved_) once_of(engine_).records.give_back(*reserved_);
     reserved_.reset();
 }
@@ -334,13 +329,10 @@ std::vector<request*> observed_alone(engine& e, request& r) {
     return e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
 }
 
-once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record) {
+once_call& substitute_alone(engine& e, request& write, record_choice record) {
     write.facts().route = key_route::slot;  // as before it had a substitute
     const features::once_member command{write.bytes(), &write.facts()};
-    once_call& call =
-        substitute_once(e, write, features::once_form::one, {&command, 1}, observed_alone(e, write), record);
-    if (is_safe) call.make_record_optional(true);
-    return call;
+    return substitute_once(e, write, features::once_form::one, {&command, 1}, observed_alone(e, write), record);
 }
 
 std::optional<member_failure> failure_of_member(engine& e, const request& sent, std::string_view command,

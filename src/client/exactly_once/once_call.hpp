@@ -31,9 +31,6 @@ class once_call final : public substitute, public child_request::parent {
               std::vector<request*> observed, record_choice record = {});
     ~once_call() override;
 
-    /// If the user has no right to the record, the command or transaction is sent as it is.
-    /// @param is_safe  see features::is_safe_write()
-    void make_record_optional(bool is_safe) noexcept;
     /// If the writes of a group are refused or not confirmed, `into` gets the replies before the request gets the
     /// error.
     void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
@@ -70,8 +67,10 @@ class once_call final : public substitute, public child_request::parent {
     void deliver(reply_view reply) noexcept;
     wrapped_command* wrapped() noexcept override { return &attempts_; }
     void keep_replies(reply_view replies);
-    // True: the whole request has been sent without a record.
+    // True: it is the call of a pattern, and has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
+    // The error, with what the user can do if it is the refusal of the record.
+    [[nodiscard]] error with_remedy(const error& why) const;
     // False: it has failed, since a later write may have run.
     [[nodiscard]] bool keep_order(child_request& again, const error& why) const;
     void start_with_own_record(const error& why) noexcept;
@@ -87,8 +86,7 @@ class once_call final : public substitute, public child_request::parent {
 
     engine& engine_;
     request& whole_;
-    const key_route route_;     // of the whole request, before it had this substitute
-    bool is_optional_ = false;  // its record
+    const key_route route_;  // of the whole request, before it had this substitute
     bool is_counted_ = false;
     std::optional<features::once_records::reservation> reserved_;  // its record or its mark
     once_order::place place_;
@@ -97,7 +95,7 @@ class once_call final : public substitute, public child_request::parent {
     std::vector<command_id> commands_;
     std::vector<request*> observed_;
     child_request call_{engine_, *this};
-    std::unique_ptr<child_request> unrecorded_;  // after the record was refused
+    std::unique_ptr<child_request> unrecorded_;  // of a pattern, after its record was refused
     child_request* sent_ = &call_;               // the later of these
     std::optional<value>* replies_ = nullptr;
     routing::node_id answered_by_ = routing::no_node;
@@ -112,8 +110,7 @@ once_call& substitute_once(engine& e, request& whole, features::once_form how,
 
 /// Replaces the substitute of a write for one slot that has not run by a once_call for that write alone, which the
 /// caller starts. The write keeps its substitute if this throws.
-/// @param is_safe  see features::is_safe_write()
-[[nodiscard]] once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record = {});
+[[nodiscard]] once_call& substitute_alone(engine& e, request& write, record_choice record = {});
 
 struct member_failure {
     error why;

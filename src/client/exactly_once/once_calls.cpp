@@ -10,8 +10,7 @@
 
 namespace valkeyxx::clients {
 
-once_calls::once_calls(engine& e, std::uint64_t client)
-    : records{client, e.settings().once_prefix}, trial{e}, engine_{e} {}
+once_calls::once_calls(engine& e, std::uint64_t client) : records{client, e.settings().once_prefix}, engine_{e} {}
 
 void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ahead) {
     if (node >= ahead_.size()) ahead_.resize(node + std::size_t{1});
@@ -42,7 +41,7 @@ features::sharing_scope once_calls::sharing_scope() const {
 }
 
 bool once_calls::joins_slots() const {
-    if (!engine_.runs_once() || !engine_.one_shard() || engine_.is_undecided() || is_refused_) return false;
+    if (!engine_.runs_once() || !engine_.one_shard() || engine_.is_undecided()) return false;
     return key_places() == features::key_places::unknown || sharing_scope().spans_slots;
 }
 
@@ -76,29 +75,13 @@ void once_calls::tell_unsupported(const request& r, const char* why) {
     if (!engine_.report().active() || unsupported_.size() == most) return;
     const auto [name, is_new] = unsupported_.insert(r.name());
     if (!is_new) return;
-    const char* const runs =
-        r.facts().repeatable ? " may run twice, not exactly once: " : " runs at most once, not exactly once: ";
-    const error reason{errc::invalid_argument, *name + runs + why};
+    const error reason{errc::invalid_argument, *name + " runs at most once, not exactly once: " + why};
     engine_.report().tell(&observer::happened,
                           {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
 }
 
-void once_calls::note_script() noexcept {
-    ++scripts_started_;
-    engine_.count_commands(-1);
-}
-
-std::uint64_t once_calls::requests_so_far() const noexcept {
-    return engine_.counters().commands - scripts_started_;
-}
-
-// The caller of a synchronous client waits, and calls of other threads have no order with its call.
-bool once_calls::can_restart_in_order(std::uint64_t requests) const noexcept {
-    return engine_.is_synchronous() || (requests_so_far() == requests && !engine_.limits().has_waiting());
-}
-
 int once_calls::least_replicas_for(const command_facts& write) const noexcept {
-    if (write.info->has(command_flags::of_pattern)) return 0;
+    if (features::is_of_pattern(write)) return 0;
     return std::min(engine_.settings().min_replicas_acknowledging, detail::call_options::most_replicas);
 }
 
@@ -109,32 +92,9 @@ void once_calls::need_least_replicas(request& write) const noexcept {
     engine_.plain().note_confirmed_write();
 }
 
-// The handshake tells the version only in RESP3. What transactions need came with the same one as EVAL_RO.
-const char* once_calls::obstacle_for_transactions(std::uint16_t slot) const noexcept {
-    if (is_refused_) return no_right;
-    const connection* const c = engine_.nodes().shared_connection(engine_.router().primary(slot));
-    const bool is_known = c != nullptr && c->ready() && c->protocol() == 3;
-    return (is_known ? c->server().lacks_eval_ro() : has_met_old_server_) ? too_old : nullptr;
-}
-
-bool once_calls::leaves_out_optional() const noexcept {
-    return is_refused_ && engine_.settings().min_replicas_acknowledging == 0;
-}
-
-bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
-    if (features::is_too_old_for_transaction(why)) {
-        has_met_old_server_ = true;
-        tell_unsupported(r, too_old);
-        return true;
-    }
-    const bool needs_record = least_replicas_for(r.facts()) != 0 && r.facts().how != handling::transaction &&
-                              (r.wants(demand::for_group) || !r.facts().repeatable);
-    if (needs_record || !features::is_record_refused(why)) return false;
+void once_calls::note_refusal(const request& of_pattern) {
     is_refused_ = true;
-    tell_unsupported(r, no_right);
-    return true;
-} catch (const std::bad_alloc&) {
-    return false;  // the request fails with the refusal
+    tell_unsupported(of_pattern, no_right);
 }
 
 }  // namespace valkeyxx::clients

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
-#include "client/exactly_once/record_trial.hpp"
 #include "features/exactly_once/once_groups.hpp"
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_request.hpp"
@@ -53,32 +52,19 @@ class once_calls {
     /// Tells the observer that the request has no record, if it is the first such one with its name.
     void tell_unsupported(const request& r, const char* why);
 
-    /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
-    /// records. Optional ones are then left out, until a server keeps another record. With
-    /// `min_replicas_acknowledging`, only that of a transaction is optional.
-    [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
+    /// The server has refused a pattern its record for lack of rights. Patterns then ask for none, until a server keeps
+    /// another record.
+    void note_refusal(const request& of_pattern);
     void note_record() noexcept { is_refused_ = false; }
-    [[nodiscard]] bool leaves_out_optional() const noexcept;
-    /// The same for features::is_safe_write(), whose record is always optional.
     [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
     /// The reason for tell_unsupported() in that case.
     static constexpr const char* no_right =
         "the server refuses its record: allow what docs/security.md lists under Rights";
 
-    /// Why a transaction whose record is optional does without it; nullptr: it asks for one.
-    [[nodiscard]] const char* obstacle_for_transactions(std::uint16_t slot) const noexcept;
-    static constexpr const char* too_old = "exactly-once transactions need Valkey, or Redis 7.0";
     /// By config::min_replicas_acknowledging. A pattern has a number of its own.
     [[nodiscard]] int least_replicas_for(const command_facts& write) const noexcept;
     /// The request waits for at least so many.
     void need_least_replicas(request& write) const noexcept;
-
-    /// Grows with each request that starts, except for the scripts that are sent in place of one.
-    [[nodiscard]] std::uint64_t requests_so_far() const noexcept;
-    /// Whether a call can start again without running after a later one of its caller.
-    /// @param requests  requests_so_far() after it had started
-    [[nodiscard]] bool can_restart_in_order(std::uint64_t requests) const noexcept;
-    void note_script() noexcept;
 
     /// For the attempt that is being written.
     struct attempt_room {
@@ -87,7 +73,6 @@ class once_calls {
         std::string head;
     } room;
     features::once_records records;
-    record_trial trial;
 
   private:
     engine& engine_;
@@ -95,9 +80,7 @@ class once_calls {
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
     std::vector<bool> is_checked_;                                                              // by node
-    std::uint64_t scripts_started_ = 0;
     bool is_refused_ = false;
-    bool has_met_old_server_ = false;
     bool keeps_slots_apart_ = false;
 };
 

@@ -16,44 +16,35 @@ namespace {
 using features::once_form;
 
 // Later writes can overtake a write that waits for no replica, and then it fails if its shared request is divided. So
-// it only shares where that happens for reasons that would make it fail by itself, too: not for TRYAGAIN, an OOM that
-// is retried, or a record that it could do without.
-bool may_share_unconfirmed(engine& e, const request& r, bool is_safe) {
-    return !is_safe && once_of(e).sharing_scope().spans_slots && form_of_group(e, r) == once_form::several;
+// it only shares where that happens for reasons that would make it fail by itself, too: not for TRYAGAIN, or an OOM
+// that is retried.
+bool may_share_unconfirmed(engine& e, const request& r) {
+    return once_of(e).sharing_scope().spans_slots && form_of_group(e, r) == once_form::several;
 }
 
 // For a command with once_form::one.
-bool may_share_request(engine& e, const request& r, bool is_safe) {
+bool may_share_request(engine& e, const request& r) {
     if (!e.runs_once() || r.has_caller() || r.is_part() || r.memory() != nullptr || r.leases() != nullptr) return false;
     const bool is_confirmed = r.is_confirmed() || once_of(e).least_replicas_for(r.facts()) != 0;
-    return (is_confirmed || may_share_unconfirmed(e, r, is_safe)) && !r.wants(demand::no_redirects) &&
+    return (is_confirmed || may_share_unconfirmed(e, r)) && !r.wants(demand::no_redirects) &&
            features::may_share_call({r.bytes(), &r.facts()}, r.own());
 }
 
 // Returns why the request cannot take effect once; nullptr: it has its substitute.
-const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for, bool is_safe) {
-    if (is_safe && once_of(e).is_refused()) return once_calls::no_right;
+const char* try_to_substitute(engine& e, request& r, bool named) {
+    if (features::is_of_pattern(r.facts()) && once_of(e).is_refused()) return once_calls::no_right;
     std::string room;
     const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
     if (plan.obstacle() != nullptr) return plan.obstacle();
     if (once_of(e).key_places() == features::key_places::by_proxy) {
         if (const char* const why = plan.obstacle_behind(once_of(e).peer_at(e.router().primary(0)))) return why;
     }
-    const bool optional = is_safe || (!asked_for && plan.is_optional());
-    if (optional && once_of(e).leaves_out_optional()) return once_calls::no_right;
-    if (optional && plan.form() == once_form::transaction) {
-        if (const char* const why = once_of(e).obstacle_for_transactions(r.facts().slot)) {
-            if (!is_safe) once_of(e).need_least_replicas(r);
-            return why;
-        }
-    }
-    if (plan.form() == once_form::one && may_share_request(e, r, is_safe)) {
-        r.substitute_by(std::make_unique<sharing_write>(e, r, is_safe));
+    if (plan.form() == once_form::one && may_share_request(e, r)) {
+        r.substitute_by(std::make_unique<sharing_write>(e, r));
         r.order.shares_request = true;
         return nullptr;
     }
-    once_call& call = substitute_once(e, r, plan.form(), plan.commands(), observed_alone(e, r), {.name = plan.name()});
-    if (optional) call.make_record_optional(is_safe);
+    substitute_once(e, r, plan.form(), plan.commands(), observed_alone(e, r), {.name = plan.name()});
     return nullptr;
 }
 
@@ -76,12 +67,12 @@ bool take_effect_once(engine& e, request& r) {
     if (r.facts().how == handling::once_record && r.session() == nullptr) once_of(e).need_least_replicas(r);
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
-    if ((!asked_for && !e.runs_once()) || r.order.without_record) return true;
+    if (!asked_for && !e.runs_once()) return true;
+    if (features::is_of_pattern(r.facts()) && r.is_part()) return true;  // a once_call sends it without its record
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
     // The parts of a command with a target come here one by one.
     if (!named && (r.route.substitute || r.own().repeatable())) return true;
-    const bool is_safe = !named && !routing::harmful_twice(r.facts());
-    if (is_safe && !((asked_for || r.is_confirmed()) && features::is_safe_write(r.facts(), r.bytes()))) return true;
+    if (!named && !features::needs_record(r.facts(), r.bytes())) return true;
 
     const char* why = nullptr;
     if (r.route.session != nullptr) {
@@ -89,12 +80,13 @@ bool take_effect_once(engine& e, request& r) {
     } else if (r.wants(demand::own_target)) {
         why = "its target names the nodes";
     } else {
-        why = try_to_substitute(e, r, named, asked_for, is_safe);
+        why = try_to_substitute(e, r, named);
     }
-    if (why == nullptr || is_safe) return true;
+    if (why == nullptr) return true;
     if (asked_for)
         return e.refuse_argument(
             r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
+    r.facts().repeatable = false;  // also a SET runs at most once without its record
     if (deserves_warning(e, r)) once_of(e).tell_unsupported(r, why);
     return true;
 }

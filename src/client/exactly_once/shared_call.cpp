@@ -20,7 +20,7 @@ void sharing_write::start() {
 void sharing_write::start_alone(bool is_for_any_slot) noexcept {
     request& write = whole_;
     engine& e = engine_;
-    e.proceed(write, [&] { substitute_alone(e, write, is_safe_, {.is_for_any_slot = is_for_any_slot}).start(); });
+    e.proceed(write, [&] { substitute_alone(e, write, {.is_for_any_slot = is_for_any_slot}).start(); });
 }
 
 void sharing_write::fail_unsent(const error& why) noexcept {
@@ -75,9 +75,7 @@ void sharing_write::fail(const request& sent, const error& why, executed ran) no
 shared_call::shared_call(engine& e, std::span<sharing_write* const> members, bool is_for_any_slot)
     : request{e, true}, members_{members.begin(), members.end()}, left_{members.size()} {
     const request& last = members.back()->whole();
-    const auto harmful = std::ranges::find_if(members, [](const sharing_write* m) { return !m->is_safe_; });
-    const sharing_write& typical = harmful != members.end() ? **harmful : *members.front();
-    set_command({}, typical.facts_);
+    set_command({}, members.front()->facts_);
     set_number(last.number());
     set_deadline(last.deadline());
     set_own(last.own());
@@ -200,7 +198,7 @@ void shared_call::split(const error& why) noexcept {
     end_each([&](sharing_write* member) {
         if (member == nullptr) return;
         try {
-            substitute_alone(owner(), member->whole(), member->is_safe_).start_after(*call_, why);
+            substitute_alone(owner(), member->whole()).start_after(*call_, why);
         } catch (const std::bad_alloc&) {
             member->fail(*this, why, executed::no);
         }

@@ -16,9 +16,7 @@ class shared_call;
 /// The substitute of a write while it is in gathered_writes, and while it is a member of a shared_call.
 class sharing_write final : public substitute {
   public:
-    /// @param is_safe  see features::is_safe_write()
-    sharing_write(engine& e, request& whole, bool is_safe) noexcept
-        : engine_{e}, whole_{whole}, facts_{whole.facts()}, is_safe_{is_safe} {}
+    sharing_write(engine& e, request& whole) noexcept : engine_{e}, whole_{whole}, facts_{whole.facts()} {}
 
     [[nodiscard]] request& whole() const noexcept { return whole_; }
     [[nodiscard]] features::once_member command() const noexcept { return {whole_.bytes(), &facts_}; }
@@ -45,7 +43,6 @@ class sharing_write final : public substitute {
     engine& engine_;
     request& whole_;
     const command_facts facts_;  // of the whole request, before it had this substitute
-    const bool is_safe_;
     std::shared_ptr<shared_call> in_;
     std::size_t nth_ = 0;
 };

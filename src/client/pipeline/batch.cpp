@@ -108,8 +108,8 @@ features::once_member batch::member_at(std::size_t index, std::forward_list<std:
     if (entry.facts.how == handling::script) bytes = scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
     features::once_member made = features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0);
     made.borrowed = p.wire_size() - entry.size;
-    made.is_confirmed = replicas_for(index) != 0 ||
-                        (routing::harmful_twice(entry.facts) && engine_->settings().min_replicas_acknowledging != 0);
+    made.is_confirmed = replicas_for(index) != 0 || (engine_->settings().min_replicas_acknowledging != 0 &&
+                                                     features::needs_record(entry.facts, bytes));
     return made;
 }
 
@@ -119,9 +119,7 @@ std::vector<features::once_group> batch::make_groups() const {
     all.reserve(size_);
     for (std::size_t i = 0; i < size_; ++i) all.push_back(member_at(i, scripts));
     const clients::once_calls& once = clients::once_of(*engine_);
-    const auto which = !engine_->runs_once()        ? features::once_scope::marked
-                       : once.leaves_out_optional() ? features::once_scope::required
-                                                    : features::once_scope::harmful;
+    const auto which = engine_->runs_once() ? features::once_scope::writes : features::once_scope::marked;
     // Groups by slot are right for a single server, too.
     auto groups = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided(), once.key_places());
     if (!once.joins_slots() || std::ranges::none_of(all, &features::once_member::is_confirmed)) return groups;
@@ -145,12 +143,9 @@ void batch::start_groups() noexcept {
             repeats_plainly_ = repeats_plainly_ || (engine_->runs_once() && commands_->entries_[i].facts.repeatable);
             submit(i);
         } else if (in->commands.front() == i) {
-            // If it is divided, such a write may lose its record.
-            repeats_plainly_ = repeats_plainly_ || std::ranges::any_of(in->parts, &features::once_group::is_single);
             group_request{*this, *in}.submit();
         }
     }
-    if (!groups_.empty()) requests_at_start_ = clients::once_of(*engine_).requests_so_far();
 }
 
 bool batch::must_end_before(const pipeline& next) const noexcept {
@@ -316,7 +311,6 @@ void batch::expire(io::time_point now) noexcept {
 // From the last to the first: otherwise a waiting command would take the room of a cancelled one before it.
 void batch::cancel() noexcept {
     open_.hold();
-    if (stage_ == stage::before_resending) fail_refused();
     track_all();
     for (std::size_t i = size_; i-- != 0;) {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);

@@ -80,13 +80,6 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     [[nodiscard]] std::vector<features::once_group> make_groups() const;
     // @param scripts  gets the bytes of a script call, to which the result refers
     [[nodiscard]] features::once_member member_at(std::size_t index, std::forward_list<std::string>& scripts) const;
-    // For groups whose optional record was refused: see refused_groups.cpp.
-    // False: the group has to fail.
-    [[nodiscard]] bool puts_off(features::once_group& group, const error& why) noexcept;
-    void resend_refused() noexcept;
-    [[nodiscard]] bool may_resend() const noexcept;
-    // Requires the held state.
-    void fail_refused() noexcept;
     void start_each() noexcept;
     // For apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
@@ -138,10 +131,9 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     std::vector<features::once_group> groups_;
     std::vector<const clients::once_call*> calls_;  // for each of these; valid until its result has been handled
     std::forward_list<std::vector<features::once_group>> divided_;  // what was sent in place of refused ones
-    std::uint64_t requests_at_start_ = 0;           // once_calls::requests_so_far() when the groups had started
-    std::unique_ptr<clients::call_leases> leases_;  // nullptr: it uses the shared connections
+    std::unique_ptr<clients::call_leases> leases_;                  // nullptr: it uses the shared connections
     std::size_t first_leased_ = 0;  // for stage::with_blocking: no command before this one needs them any more
-    enum class stage : std::uint8_t { last, with_leases, with_blocking, before_resending };
+    enum class stage : std::uint8_t { last, with_leases, with_blocking };
     stage stage_ = stage::last;
     clients::plain_shares shares_;
 };

@@ -18,7 +18,7 @@ inline void batch::ended(std::size_t requests) noexcept {
         return_connections_early();
     if (!open_.some_done(requests)) return;
     if (stage_ != stage::last) [[unlikely]]
-        return stage_ == stage::with_leases ? return_connections() : resend_refused();
+        return return_connections();
     engine_->order().end_caller();
     clients::timer_queue::remove(*this);
     large_call::unlink();

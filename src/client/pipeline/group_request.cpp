@@ -83,19 +83,6 @@ clients::once_call& batch::group_request::make_call() {
     return made;
 }
 
-// It asks for its record even if the client has learned of a refusal, since that attempt keeps its place in the order.
-clients::once_call& batch::group_request::make_single_call() {
-    clients::engine& e = *of_.engine_;
-    part& write = first();
-    write.facts().route = key_route::slot;  // as before it had a substitute
-    std::string room;
-    const features::once_member command{whole_request(write.bytes(), write.memory(), room), &write.facts()};
-    clients::once_call& made =
-        clients::substitute_once(e, write, features::once_form::one, {&command, 1}, clients::observed_alone(e, write));
-    made.make_record_optional(true);
-    return made;
-}
-
 bool batch::group_request::is_divided_after(const error& why) noexcept try {
     const clients::once_call* const refused = call() != nullptr ? *call() : nullptr;
     if (refused == nullptr || !refused->is_worth_splitting(why)) return false;
@@ -127,19 +114,12 @@ void batch::group_request::start_after(const clients::once_call& refused, const 
     part& sent = first();
     of_.prepare(group_.commands.front());
     sent.set_number(number);
-    clients::once_call* made = nullptr;
-    if (group_.is_single) {
-        if (e.report().wants_commands()) sent.at_end.add(clients::on_end::tell_observer);
-        if (!of_.adopt_options(group_.commands.front())) return;
-    } else {
-        for (const auto index : group_.commands) restore(index).join(group_);
-        made = substitute();
-        if (made == nullptr) return;
-        made->take_uncounted();  // They have their numbers.
-    }
+    for (const auto index : group_.commands) restore(index).join(group_);
+    clients::once_call* const made = substitute();
+    if (made == nullptr) return;
+    made->take_uncounted();  // They have their numbers.
     e.proceed(sent, [&] {
         if (!e.preparer().prepare(sent)) return;
-        if (made == nullptr) made = &make_single_call();
         sent.move_to(clients::request::place::substituted);
         made->start_after(refused, why);
     });
@@ -154,7 +134,7 @@ void batch::group_request::replied(reply_view replies) noexcept {
 }
 
 void batch::group_request::failed(const error& why) noexcept {
-    if (!is_divided_after(why) && !of_.puts_off(group_, why)) store_failure(why);
+    if (!is_divided_after(why)) store_failure(why);
 }
 
 // The server may have run the reads and refused the writes, or have run all commands without confirmation.

@@ -17,14 +17,11 @@ class batch::group_request {
     /// @param replies  an array with one for each command
     void replied(reply_view replies) noexcept;
     void failed(const error& why) noexcept;
-    /// Each command gets the error.
-    void store_failure(const error& why) noexcept;
 
   private:
     // Gives the request of the first command a once_call for all. nullptr: they have failed.
     [[nodiscard]] clients::once_call* substitute() noexcept;
     [[nodiscard]] clients::once_call& make_call();
-    [[nodiscard]] clients::once_call& make_single_call();
     // For a group that has not run. True: other requests have taken its place.
     [[nodiscard]] bool is_divided_after(const error& why) noexcept;
     // For one of those. @param number  of its first command
@@ -36,6 +33,8 @@ class batch::group_request {
     [[nodiscard]] const command_facts& facts_of(std::size_t index) const noexcept;
     // Gives the command's request the state that it would have if it had been sent itself.
     part& restore(std::size_t index) noexcept;
+    // Each command gets the error.
+    void store_failure(const error& why) noexcept;
     void store(std::size_t index, reply_view reply) noexcept;
     void store(std::size_t index, const error& why, executed ran) noexcept;
 

@@ -21,16 +21,9 @@ constexpr std::size_t most_bytes = 1'048'576;
 
 // Whether the command takes effect once. If its connection is lost, the others of its slot can only be repeated if they
 // do so, too.
-bool runs_once(const once_member& c, once_scope which) noexcept {
+bool runs_once(const once_member& c, once_scope which) {
     if (c.facts->how == handling::named_once) return true;
-    return routing::harmful_twice(*c.facts) && (which == once_scope::harmful || c.marked ||
-                                                (which == once_scope::required && !has_optional_record(*c.facts)));
-}
-
-// A command without keys may be about the writes before it, as WAIT and PUBLISH are.
-routing::order_key keys_concerned_by(const command_facts& command) noexcept {
-    const bool has_keys = command.route == key_route::slot && !command.info->keys.empty();
-    return has_keys ? command.slot : routing::every_slot;
+    return (which == once_scope::writes || c.marked) && needs_record(*c.facts, c.bytes);
 }
 
 struct slot_groups {
@@ -38,19 +31,7 @@ struct slot_groups {
     std::size_t bytes = 0;         // of the last one
     bool open = false;             // whether the last one takes more commands, if it was begun in this stretch
     std::uint32_t stretch = 0;     // in which it was begun
-    routing::repeat_rule plain;    // for the commands in its groups, if they were sent without a record
-    bool writes = false;           // one of those does
-    bool has_record = false;       // one of its commands takes effect once in any case
-    bool needs_record = false;     // and fails if the user has no right to that
-
-    void note(const once_member& c, once_scope which) noexcept {
-        if (!runs_once(c, which)) return;
-        has_record = true;
-        needs_record = needs_record || runs_once(c, once_scope::required);
-    }
-    [[nodiscard]] bool are_needed(once_scope which) const noexcept {
-        return has_record || (which == once_scope::harmful && writes && !plain.may_repeat());
-    }
+    bool has_record = false;       // one of its commands takes effect once
 };
 
 // How much a command matters for its group.
@@ -77,12 +58,7 @@ constexpr std::size_t least_joined = 16;
 constexpr int most_small_joins = 4;
 
 bool is_confirmed_write(const once_member& c) noexcept {
-    return c.is_confirmed && c.shares == once_member::sharing::any && !c.facts->info->has(command_flags::of_pattern);
-}
-
-bool is_single_write(const once_member& c) {
-    return is_confirmed_write(c) && c.facts->route == key_route::slot && can_join(c, true) &&
-           !has_optional_record(*c.facts) && is_safe_write(*c.facts, c.bytes);
+    return c.is_confirmed && c.shares == once_member::sharing::any && !is_of_pattern(*c.facts);
 }
 
 // Gets the commands and groups of a pipeline in the order in which they would be sent.
@@ -134,7 +110,7 @@ class slot_joiner {
             whole.parts = std::move(parts_);
             made_.push_back(std::move(whole));
         } else {
-            std::ranges::remove_copy_if(parts_, std::back_inserter(made_), &once_group::is_single);
+            std::ranges::move(parts_, std::back_inserter(made_));
         }
         parts_.clear();
         commands_ = bytes_ = 0;
@@ -157,10 +133,7 @@ void divide_by_key(const once_group& part, MemberAt member_at, std::vector<once_
         const once_member& c = member_at(index);
         const auto key = only_key_of(c);
         if (into.size() == first || !key || key != only_key_of(member_at(into.back().harmful))) {
-            into.push_back({.commands = {},
-                            .harmful = index,
-                            .spans_slots = c.facts->route == key_route::cross_slot,
-                            .is_optional = part.is_optional});
+            into.push_back({.commands = {}, .harmful = index, .spans_slots = c.facts->route == key_route::cross_slot});
         }
         into.back().commands.push_back(index);
         if (weight_of(*c.facts) > weight_of(*member_at(into.back().harmful).facts)) into.back().harmful = index;
@@ -212,7 +185,7 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         slot_groups& of_slot = slots[as_one_slot ? routing::every_slot : c.facts->slot];
         if (!can_join(c, one_server) || (places == key_places::by_proxy && !only_key_of(c))) {
             of_slot.open = false;  // what comes after it in its slot must not run before it
-            if (runs_once(c, which) && once_obstacle(c, one_server) == nullptr) of_slot.note(c, which);
+            if (runs_once(c, which) && once_obstacle(c, one_server) == nullptr) of_slot.has_record = true;
             continue;
         }
         const bool shares = c.shares == once_member::sharing::any;
@@ -229,16 +202,11 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         }
         add(groups[of_slot.all.back()], i, all);
         of_slot.bytes += c.bytes.size() + c.borrowed;
-        of_slot.plain.add(routing::second_run_of(*c.facts));
-        of_slot.writes = of_slot.writes || weight_of(*c.facts) != 0;
-        of_slot.note(c, which);
+        of_slot.has_record = of_slot.has_record || runs_once(c, which);
     }
     for (const auto& [slot, of_slot] : slots) {
-        const bool are_needed = of_slot.are_needed(which);
-        for (const std::size_t group : of_slot.all) {
-            groups[group].is_optional = !of_slot.needs_record;
-            if (!are_needed) groups[group].commands.clear();
-        }
+        if (of_slot.has_record) continue;
+        for (const std::size_t group : of_slot.all) groups[group].commands.clear();
     }
     std::erase_if(groups, [](const once_group& g) { return g.commands.empty(); });
     return groups;
@@ -255,8 +223,7 @@ std::vector<once_group> join_slots(std::span<const once_member> all, std::vector
             joins ? joiner.add_part(std::move(*next)) : joiner.add_other(std::move(*next));
             ++next;
         } else if (!is_grouped[i]) {
-            is_single_write(all[i]) ? joiner.add_part({.commands = {i}, .harmful = i, .is_single = true})
-                                    : joiner.pass(i);
+            joiner.pass(i);
         }
     }
     return std::move(joiner).finish();
@@ -269,7 +236,7 @@ std::vector<once_group> divide(const once_group& refused, std::span<const once_m
     };
     std::vector<once_group> made;
     for (const once_group& part : refused.parts.empty() ? std::span{&refused, 1} : std::span{refused.parts}) {
-        if (part.is_single || (places != key_places::by_proxy && &part != &refused)) {
+        if (places != key_places::by_proxy && &part != &refused) {
             made.push_back(part);
         } else {
             divide_by_key(part, member_at, made);
@@ -277,14 +244,6 @@ std::vector<once_group> divide(const once_group& refused, std::span<const once_m
     }
     std::ranges::sort(made, {}, [](const once_group& g) { return g.commands.front(); });
     return made;
-}
-
-void put_off_commands::add(const command_facts& command) noexcept {
-    keys_.add(keys_concerned_by(command));
-}
-
-bool put_off_commands::are_overtaken_by(const command_facts& later) const noexcept {
-    return keys_.meets(keys_concerned_by(later));
 }
 
 }  // namespace valkeyxx::features

@@ -9,9 +9,7 @@
 #include <vector>
 
 #include "features/exactly_once/once_member.hpp"
-#include "routing/apart/apart_rule.hpp"
 
-#include <valkeyxx/error.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::features {
@@ -22,13 +20,8 @@ struct once_group {
     /// first.
     std::uint32_t harmful = 0;
     bool spans_slots = false;  ///< only without cluster mode
-    bool is_optional = false;  ///< it is not in once_scope::required
-    /// Only among `parts`: it is one write that is safe to repeat, which asks for a record by itself.
-    bool is_single = false;
     /// What join_slots() has made it of; empty for other groups.
     std::vector<once_group> parts = {};
-    /// For its owner: why the server has refused the record of an optional group, whose commands have no result yet.
-    std::optional<error> refusal = {};
     /// For its owner: the replies that have come with the error of the group.
     std::optional<value> replies = {};
 };
@@ -39,9 +32,8 @@ once_member member_of_pipeline(std::string_view bytes, const command_facts& fact
 
 /// The slots whose commands are grouped.
 enum class once_scope : std::uint8_t {
-    marked,    ///< those with a command that the caller has marked
-    required,  ///< also those with a write that must not run twice, unless it has_optional_record()
-    harmful,   ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
+    marked,  ///< those with a write that the caller has marked
+    writes,  ///< all with a write that needs_record()
 };
 
 /// Which keys of a slot are known to be on the same server.
@@ -62,24 +54,12 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
 
 /// For a server that may take any keys in one script: joins the confirmed writes of different slots, so that they do
 /// not leave a record for each slot. No command passes an earlier one of its slot.
-/// @param groups  from group_once(), with once_scope::harmful
+/// @param groups  from group_once(), with once_scope::writes
 std::vector<once_group> join_slots(std::span<const once_member> all, std::vector<once_group> groups);
 
 /// What to send in place of a group that the server has refused, in order: its `parts`, or the group itself, divided
 /// where keys may be on different servers.
 /// @param members  one for each command of the group
 std::vector<once_group> divide(const once_group& refused, std::span<const once_member> members, key_places places);
-
-/// The commands of groups with a `refusal`. They may be sent without a record, unless a later command has overtaken
-/// them.
-class put_off_commands {
-  public:
-    void add(const command_facts& command) noexcept;
-    /// For a command that follows them in their pipeline, and has its result.
-    [[nodiscard]] bool are_overtaken_by(const command_facts& later) const noexcept;
-
-  private:
-    routing::key_marks keys_;
-};
 
 }  // namespace valkeyxx::features

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "command_core/keys.hpp"
-#include "command_core/module_table.hpp"
 #include "command_core/table.hpp"
 #include "features/exactly_once/once_script.hpp"
 #include "routing/replication/replication.hpp"
@@ -38,13 +37,9 @@ bool has_effect_twice(const command_facts& command) noexcept {
             command.info->id == command_id::spublish);
 }
 
-bool has_optional_record(const command_facts& command) noexcept {
-    return command.route == key_route::cross_slot || is_module_id(command.info->id) ||
-           command.info->has(command_flags::blocking) || command.info->has(command_flags::of_pattern);
-}
-
-bool is_safe_write(const command_facts& command, std::string_view request) {
-    if (routing::harmful_twice(command) || command.info->has(command_flags::of_pattern)) return false;
+bool needs_record(const command_facts& command, std::string_view request) {
+    if (routing::harmful_twice(command)) return true;
+    if (is_of_pattern(command)) return false;
     if (command.how != handling::transaction) return routing::is_replicated(command);
     return std::ranges::any_of(routing::queued_in(request), [](std::string_view each) {
         return routing::is_replicated({.info = &entry_of(routing::words_of(each))});
@@ -57,11 +52,6 @@ bool is_slot_refusal(std::string_view error) noexcept {
 
 bool is_moving_slot_error(std::string_view error) noexcept {
     return routing::read_rejection(error) == routing::rejection::try_again;
-}
-
-bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept {
-    if (is_safe && (is_slot_refusal(refusal) || is_proxy_error(refusal))) return true;
-    return (is_safe || command.info->has(command_flags::of_pattern)) && is_moving_slot_error(refusal);
 }
 
 bool is_malformed(const once_member& command) noexcept {

@@ -35,23 +35,20 @@ struct once_member {
 /// server.
 bool has_effect_twice(const command_facts& command) noexcept;
 
-/// Whether `repeat=exactly_once` runs this write without a record if the user has no right to one. Programs that use
-/// only such writes have never needed these rights: those with keys of several slots, of modules, and XREADGROUP.
-/// A pattern needs only the rights that its page lists.
-bool has_optional_record(const command_facts& command) noexcept;
+/// Whether the command or transaction needs a record to take effect exactly once. That includes a write that is safe to
+/// repeat, such as SET, since its second run can undo the write of another client.
+bool needs_record(const command_facts& command, std::string_view request);
 
-/// Whether the command is a write that is safe to repeat, such as SET, or a transaction that is. Its second run can
-/// still undo the write of another client, so it gets a record if the caller wants that and the server allows it.
-bool is_safe_write(const command_facts& command, std::string_view request);
+/// Whether it is a call of a lock or another pattern. These need only the rights that their pages list, and must work
+/// while their slot moves. So they run without a record if the server refuses it.
+inline bool is_of_pattern(const command_facts& command) noexcept {
+    return command.info->has(command_flags::of_pattern);
+}
 
 /// Whether the error shows that the server keeps slots apart, although it has seemed to be one server.
 bool is_slot_refusal(std::string_view error) noexcept;
 /// Whether the server refuses a request since its keys or its record are on two nodes.
 bool is_moving_slot_error(std::string_view error) noexcept;
-/// Whether the write runs without its record after this refusal, instead of failing or waiting until its slot has
-/// moved.
-/// @param is_safe  is_safe_write() holds
-bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept;
 
 /// Why the command cannot be part of such a request; nullptr: it can.
 /// @param one_server  the server has no cluster mode

@@ -30,7 +30,6 @@ const char* once_plan::plan_command(bool named, bool one_server) {
         if (name_.text.empty()) return "its name is empty";
     }
     form_ = has_program(*single_.facts) ? once_form::script : named ? once_form::named : once_form::one;
-    is_optional_ = has_optional_record(*single_.facts);
     return once_obstacle(single_, one_server);
 }
 
@@ -39,7 +38,6 @@ const char* once_plan::plan_transaction(bool one_server) {
     const command_facts& whole = *single_.facts;
     const auto all = routing::queued_in(single_.bytes);
     if (all.empty() || (whole.route != key_route::slot && !one_server)) return "it has no key";
-    is_optional_ = whole.route != key_route::slot;
     queued_facts_.reserve(all.size());  // `queued_` points to its elements
     queued_.reserve(all.size());
     for (const std::string_view command : all) {
@@ -48,9 +46,6 @@ const char* once_plan::plan_transaction(bool one_server) {
         queued_.push_back({command, &queued_facts_.back()});
         if (has_program(queued_facts_.back())) return "it contains a script, which no other script can run";
         if (const char* const why = once_obstacle(queued_.back(), one_server)) return why;
-        // In version 0.3, a transaction with a structure needed no right to records.
-        is_optional_ =
-            is_optional_ || has_optional_record(queued_facts_.back()) || info.has(command_flags::hash_script);
     }
     return nullptr;
 }

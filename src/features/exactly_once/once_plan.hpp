@@ -30,8 +30,6 @@ class once_plan {
     }
     /// nullptr: the client chooses the name of the record.
     [[nodiscard]] const once_name* name() const noexcept { return name_.text.empty() ? nullptr : &name_; }
-    /// Whether it may run without a record, unless the caller has asked for one: see has_optional_record().
-    [[nodiscard]] bool is_optional() const noexcept { return is_optional_; }
 
   private:
     [[nodiscard]] const char* plan_command(bool named, bool one_server);
@@ -42,7 +40,6 @@ class once_plan {
     std::vector<once_member> queued_;  // between MULTI and EXEC
     once_name name_;
     once_form form_ = once_form::transaction;
-    bool is_optional_ = false;
     const char* obstacle_ = nullptr;
 };
 

@@ -192,7 +192,7 @@ if unsure then
   end
 end
 if form == 't' then
-  if not redis.acl_check_cmd then return {err = 'ERR exactly-once transactions need Valkey, or Redis 7.0'} end
+  if not redis.acl_check_cmd then return {err = 'ERR exactly-once transactions need Valkey, or Redis 7.0; if a second run does no harm, give the transaction repeatable(), and no exactly_once()'} end
   if not probed then probe() end
   if refused and string.sub(refused, 1, 7) == 'NOPERM ' then return {err = refused} end
   local from, nth = at, 1
@@ -392,10 +392,6 @@ bool is_refusal_of_script(std::string_view error) noexcept {
 bool is_without_scripts(std::string_view error) noexcept {
     constexpr auto none = std::string_view::npos;
     return error.find("unknown command") != none || error.find("Could not find scripting engine") != none;
-}
-
-bool is_too_old_for_transaction(const error& why) noexcept {
-    return !why.may_have_run() && why.text().starts_with("ERR exactly-once transactions need");
 }
 
 bool is_order_error(std::string_view error) noexcept {

@@ -105,8 +105,6 @@ bool is_refusal_of_script(std::string_view error) noexcept;
 /// Whether this error says that the server runs no scripts at all.
 bool is_without_scripts(std::string_view error) noexcept;
 
-/// Whether the server is too old to run a transaction once.
-bool is_too_old_for_transaction(const error& why) noexcept;
 /// Whether this is the error for a request that names another one that has not run.
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.

@@ -3,6 +3,7 @@
 #include <bit>
 #include <cstdint>
 
+#include "command_core/module_table.hpp"
 #include "features/exactly_once/once_script.hpp"
 #include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
@@ -30,11 +31,12 @@ bool may_share(const sharing_call& a, const sharing_call& b, const sharing_scope
 
 }  // namespace
 
+// A command of a module may use other keys than it declares, so it would concern more calls than the others do.
 bool may_share_call(const once_member& command, detail::call_options options) noexcept {
     const command_facts& facts = *command.facts;
     return facts.how == handling::ordinary && facts.route == key_route::slot && !routing::spans_slots(facts) &&
-           routing::is_replicated(facts) && !has_program(facts) && !has_optional_record(facts) && !options.apart() &&
-           command.bytes.size() <= most_bytes_of_one;
+           routing::is_replicated(facts) && !has_program(facts) && !is_of_pattern(facts) &&
+           !is_module_id(facts.info->id) && !options.apart() && command.bytes.size() <= most_bytes_of_one;
 }
 
 void take_group(std::span<const sharing_call> all, std::size_t first, const sharing_scope& scope,
@@ -50,8 +52,8 @@ void take_group(std::span<const sharing_call> all, std::size_t first, const shar
     }
 }
 
-// While a slot moves, some writes run without a record: see skips_record_after(). A request that waited for memory
-// would hold up the writes for all slots, also the one that makes room.
+// While a slot moves, a write can run by itself if its key and its record are at one node. A request that waited for
+// memory would hold up the writes for all slots, also the one that makes room.
 bool ends_sharing(std::string_view error) noexcept {
     return is_slot_refusal(error) || is_proxy_error(error) || is_moving_slot_error(error) || error.starts_with("OOM ");
 }

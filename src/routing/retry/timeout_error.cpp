@@ -60,6 +60,11 @@ error timeout_error(const overdue_request& r) {
     std::string text = std::string{cause_of(r)} + " within the deadline" + time_spent(r.time, r.stage);
     if (r.last_error != nullptr) text += "; the last error was: " + r.last_error->text();
     if (!r.topology_problem.empty()) text.append("; ").append(r.topology_problem);
+    if (r.open_slot) {
+        text += "; slot " + std::to_string(*r.open_slot) +
+                " was open during the call: while it moves key by key, an exactly-once write waits. Finish the move. " +
+                way_without_record;
+    }
     return {errc::timed_out, std::move(text)};
 }
 

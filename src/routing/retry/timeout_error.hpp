@@ -11,6 +11,10 @@
 
 namespace valkeyxx::routing {
 
+/// The last sentence of an error for a write that has not got its exactly-once record.
+inline constexpr const char* way_without_record =
+    "If a second run does no harm, give the call repeatable(), and no exactly_once()";
+
 /// What a request has last waited for in the client.
 enum class wait_reason : std::uint8_t {
     none,
@@ -49,6 +53,7 @@ struct overdue_request {
     std::optional<time_account> time = {};  ///< nullopt: the error names no times
     const error* last_error = nullptr;
     std::string_view topology_problem = {};
+    std::optional<std::uint16_t> open_slot = {};  ///< it has a record, and has waited for this slot to move
 };
 
 [[nodiscard]] error timeout_error(const overdue_request& r);

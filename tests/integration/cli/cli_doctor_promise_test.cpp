@@ -97,7 +97,7 @@ TEST(cli_doctor_promise, changes_the_exit_code_only_with_require) {
     const auto some =
         await_promise(plain + "?repeat=exactly_once&min_replicas_acknowledging=1", loses_nothing, options).run;
     EXPECT_EQ(some.exit_code, 4);
-    EXPECT_TRUE(mentions(some.err, "a plain SET waits for no replica"));
+    EXPECT_TRUE(mentions(some.err, "a write without a record waits for no replica"));
 }
 
 TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {

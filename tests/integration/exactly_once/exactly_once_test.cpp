@@ -332,7 +332,7 @@ TEST_F(exactly_once, pipeline_keeps_its_order_though_the_server_forgets_a_script
     run(appends("b", key));
     EXPECT_EQ(held(), "ababab");
     forget_first();
-    run(set(key, "x").within(5s));  // it takes effect at most once
+    run(set(key, "x").within(5s).repeatable());  // it has no record
     EXPECT_EQ(held(), "x");
 }
 

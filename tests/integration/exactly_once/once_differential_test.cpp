@@ -60,7 +60,8 @@ bool runs_at_most_once(const words& command, form how) {
     const listed_command& entry = entry_of(command);
     const bool blocks = entry.has(command_flags::blocking) && !command[0].starts_with("XREAD");
     const bool in_script = how == form::transaction && command[0] == "EVAL";
-    return blocks || in_script || command[0].starts_with("BITFIELD") || !entry.takes(command.size());
+    const bool is_malformed = !entry.takes(command.size()) || (command[0] == "MSET" && command.size() % 2 == 0);
+    return blocks || in_script || command[0].starts_with("BITFIELD") || is_malformed;
 }
 
 // It words the refusal of a newer option differently in a script, deletes a key if its lifetime overflows, and reports

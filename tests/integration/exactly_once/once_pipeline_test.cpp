@@ -65,7 +65,7 @@ TEST_F(pipeline_of_store, leaves_few_records_even_as_the_first_call_of_its_clien
     }
 }
 
-TEST_F(pipeline_of_store, runs_its_sets_without_the_right_to_records) {
+TEST_F(pipeline_of_store, fails_without_the_right_to_records) {
     node.admin()({"ACL", "SETUSER", "app", "on", ">secret", "+@all", "~k*"});
     settings.username = "app";
     settings.password = "secret";
@@ -76,11 +76,11 @@ TEST_F(pipeline_of_store, runs_its_sets_without_the_right_to_records) {
     all.add(incr("k:number"));
     client c{settings};
     const auto results = c.execute(all);
-    EXPECT_EQ(failures_in(results), 1U);
+    EXPECT_EQ(failures_in(results), all.size());
     EXPECT_EQ(results.failure(all.size() - 1).server_code(), "NOPERM");
     EXPECT_EQ(c.statistics().commands, all.size());
     EXPECT_EQ(c.statistics().under_way, 0U);
-    EXPECT_EQ(replica.admin()({"DBSIZE"}), "1101");
+    EXPECT_EQ(node.admin()({"DBSIZE"}), "0");
 }
 
 struct pipeline_at_cluster_node : replication_test {};

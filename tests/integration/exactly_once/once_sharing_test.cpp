@@ -140,9 +140,9 @@ TEST_F(once_sharing, writes_that_wait_for_no_replica_share_a_call_too) {
     EXPECT_EQ(c->run({raw("INCR", "a"), raw("RPUSH", "b", "x"), raw("INCR", "b"), raw("SET", "a", "5"),
                       raw("INCR", "a"), raw("INCR", "c"), raw("GET", "a")}),
               (texts{"1", "1", "WRONGTYPE for INCR", "OK", "6", "1", "6"}));
-    EXPECT_EQ(script_calls(node), 2);
+    EXPECT_EQ(script_calls(node), 1);
     ask({"SCRIPT", "FLUSH"});
-    EXPECT_EQ(c->run({raw("INCR", "a"), raw("INCR", "c"), raw("SET", "a", "0"), raw("GET", "c")}),
+    EXPECT_EQ(c->run({raw("INCR", "a"), raw("INCR", "c"), raw("SET", "a", "0").repeatable(), raw("GET", "c")}),
               (texts{"NOSCRIPT for INCR", "2", "OK", "2"}));
 }
 
@@ -216,10 +216,10 @@ TEST_F(once_sharing, key_without_permission_fails_only_its_own_call) {
               (texts{"1", "NOPERM for INCR", "2"}));
 }
 
-TEST_F(once_sharing, without_the_right_to_records_only_sets_run) {
+TEST_F(once_sharing, without_the_right_to_records_no_write_runs) {
     restrict_user({"~k*"});
-    EXPECT_EQ(connected()->run({raw("SET", "k", "1"), raw("INCR", "k2"), raw("SET", "k", "2"), raw("GET", "k")}),
-              (texts{"OK", "NOPERM for INCR", "OK", "2"}));
+    EXPECT_EQ(connected()->run({raw("SET", "k", "1"), raw("INCR", "k2"), raw("SET", "k", "2"), raw("EXISTS", "k")}),
+              (texts{"NOPERM for SET", "NOPERM for INCR", "NOPERM for SET", "0"}));
 }
 
 TEST_F(once_sharing, full_server_refuses_only_the_writes_that_need_memory) {

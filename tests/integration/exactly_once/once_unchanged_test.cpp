@@ -157,6 +157,21 @@ TEST_F(once_unchanged, full_server_refuses_what_needs_memory_and_records_the_res
 }
 
 // The two writes have one record, and the first one has run.
+TEST_F(once_unchanged, full_server_runs_deletions_beside_sets_that_it_refuses) {
+    client c = connected();
+    ask({"MSET", "a", "1", "b", "1", "c", "1", "d", "1"});
+    ask({"CONFIG", "SET", "maxmemory", "1"});
+    EXPECT_EQ(c.try_execute(set("a", "2")).error().server_code(), "OOM");
+    EXPECT_EQ(c.execute(del("a")), 1);
+    EXPECT_EQ(c.execute(del("a")), 0);
+    const auto [written, removed] = c.try_execute(set("b", "2"), del("b"));
+    EXPECT_EQ(written.error().server_code(), "OOM");
+    EXPECT_EQ(removed.value(), 1);
+    EXPECT_TRUE(c.execute(expire("c", 1h)));
+    EXPECT_EQ(c.execute(del("c", "d")), 2);
+    EXPECT_TRUE(c.try_execute(raw("FLUSHDB")));
+}
+
 TEST_F(once_unchanged, write_behind_a_removal_in_its_pipeline_does_not_wait_for_memory) {
     settings.retries = retry_on::everything;
     client c = connected();

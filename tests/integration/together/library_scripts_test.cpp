@@ -105,14 +105,21 @@ TEST_P(library_script, a_structure_waits_for_memory_if_its_retry_says_so) {
     EXPECT_EQ(written.get().version, 1);
 }
 
-TEST_P(library_script, a_transaction_with_a_structure_needs_no_right_to_records) {
+TEST_P(library_script, a_transaction_with_a_structure_needs_the_right_to_records_only_to_run_once) {
     c.execute("ACL", "SETUSER", "app", "reset", "on", ">secret", "~k", "+@all");
     config settings = parse_url(servers.url(patient + GetParam())).value();
     settings.username = "app";
     settings.password = "secret";
     transaction t;
     const auto version = t.add(update(0));
-    EXPECT_EQ(client{settings}.execute(t)[version].value().version, 1);
+    client limited{settings};
+    if (settings.repeat == repeat_policy::exactly_once) {
+        const auto refused = limited.try_execute(t);
+        ASSERT_FALSE(refused);
+        EXPECT_FALSE(refused.error().may_have_run());
+        t.repeatable();
+    }
+    EXPECT_EQ(limited.execute(t)[version].value().version, 1);
 }
 
 TEST_P(library_script, a_record_has_the_reply_of_the_script) {

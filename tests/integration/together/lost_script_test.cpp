@@ -44,6 +44,11 @@ struct lost_script_on : ::testing::TestWithParam<std::string> {
         return all;
     }
 
+    // With a record, it would wait for the calls before it.
+    [[nodiscard]] command<value> without_record(const command<value>& write) const {
+        return GetParam() == "&repeat=exactly_once" ? write.repeatable() : write;
+    }
+
     Servers& servers = fresh<Servers>();
     client admin{settings_for(servers)};
     async_client c{settings_for(servers, GetParam())};
@@ -70,7 +75,7 @@ TEST_P(lost_script, its_calls_and_the_reads_between_them_all_run_in_order) {
 
 TEST_P(lost_script, never_runs_after_a_later_write) {
     for (const auto& call : {appends.call({"k"}, {"x"}), raw("APPEND", "k", "x").exactly_once()}) {
-        const auto results = run_after_flush(call, {call, raw("GET", "k"), raw("SET", "k", "later")});
+        const auto results = run_after_flush(call, {call, raw("GET", "k"), without_record(raw("SET", "k", "later"))});
         ASSERT_FALSE(results[0]);
         EXPECT_EQ(results[0].error().server_code(), "NOSCRIPT");
         EXPECT_EQ(results[0].error().executed(), executed::no);
@@ -111,7 +116,8 @@ TEST_P(lost_script, leaves_the_reads_of_a_pipeline_before_a_later_write) {
 TEST_P(lost_script, never_runs_after_a_later_write_whose_reply_is_lost) {
     const auto call = appends.call({"k"}, {"x"});
     servers.lose_next_reply("SET k");
-    const auto results = run_after_flush(call, {call, raw("SET", "k", "later").retry(retry_on::nothing)});
+    const auto results =
+        run_after_flush(call, {call, without_record(raw("SET", "k", "later")).retry(retry_on::nothing)});
     EXPECT_FALSE(results[0] || results[1]);
     EXPECT_EQ(admin.execute(get("k")), "later");
 }
@@ -140,7 +146,7 @@ TEST_P(lost_script_of_two_slots, runs_in_spite_of_writes_for_other_slots) {
 TEST_P(lost_script_of_two_slots, never_runs_after_a_write_for_one_of_them) {
     const auto call = appends.call({"k", "second"}, {"x"});
     for (const auto& later : {raw("SET", "second", 1), raw("MSET", "a", 1, "second", 2), raw("FLUSHDB")}) {
-        const auto results = run_after_flush(call, {call, later});
+        const auto results = run_after_flush(call, {call, without_record(later)});
         EXPECT_TRUE(!results[0] && results[1]);
         EXPECT_EQ(admin.execute(exists("k")), 0);
     }

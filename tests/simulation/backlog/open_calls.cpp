@@ -121,7 +121,7 @@ bool open_calls::may_fail(const one_command& c, const error& failure) const {
     if (failure == errc::connection_lost && plan_.rounds >= 3 && plan_.fault <= trouble::restart) return true;
     if (c.in == kind::get || c.in == kind::mget) return false;
     // Other calls may be unsafe to repeat, or a later write may have overtaken their script.
-    return c.in != kind::set || has_record(c);
+    return c.in != kind::set || plan_.writes != writes_are::plain;
 }
 
 void open_calls::wait_for_all() {
@@ -139,22 +139,16 @@ void open_calls::note_run(const call& c) {
     if (number < commands_.size()) commands_[number].last_run = ++runs_;
 }
 
-bool open_calls::has_record(const one_command& c) const {
-    if (c.what != kind::set) return plan_.writes != writes_are::plain;
-    return plan_.writes == writes_are::stored;
-}
-
 // Writes without a record have no order if they lose their replies, meet a refusal that ends, or follow a slot.
 void open_calls::check_order() const {
     const bool all_have_order =
         plan_.fault == trouble::lost_scripts || (plan_.fault == trouble::failover && plan_.servers.sentinels == 0);
-    const bool sets_keep_records = plan_.fault != trouble::no_records && plan_.fault < trouble::migration;
     std::vector<std::optional<std::size_t>> last_write(keys_.size());
     for (std::size_t number = 0; number < commands_.size(); ++number) {
         const one_command& c = commands_[number];
         if (!c.has_succeeded || c.what >= kind::get) continue;
         if (c.last_run == 0) return world_.judgement.fail(describe(number) + " has succeeded, and has not run");
-        if (!all_have_order && !(has_record(c) && (c.what != kind::set || sets_keep_records))) continue;
+        if (!all_have_order && plan_.writes == writes_are::plain) continue;
         const auto before = std::exchange(last_write[c.key], number);
         if (before && commands_[*before].last_run > c.last_run)
             return world_.judgement.fail(describe(number) + " has run before " + describe(*before));

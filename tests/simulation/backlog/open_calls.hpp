@@ -55,7 +55,6 @@ class open_calls {
     void finish(std::size_t number, time_point started, const std::optional<error>& failure);
     void note_run(const call& c);
     [[nodiscard]] bool may_fail(const one_command& c, const error& failure) const;
-    [[nodiscard]] bool has_record(const one_command& c) const;
     [[nodiscard]] std::string describe(std::size_t number) const;
 
     world& world_;

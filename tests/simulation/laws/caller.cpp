@@ -154,10 +154,10 @@ void caller::pipeline() {
 // transaction::add() refuses the other options of a command.
 void caller::transaction(std::size_t key, tested_session* in, call_number session) {
     std::vector<call_record> commands;
-    const bool has_optional_record = in == nullptr && !stage_.plan.is_cluster() &&
-                                     stage_.settings().repeat == repeat_policy::exactly_once && random_.percent(30);
+    const bool spans_slots = in == nullptr && !stage_.plan.is_cluster() &&
+                             stage_.settings().repeat == repeat_policy::exactly_once && random_.percent(30);
     for (auto n = random_.between(1, 3); n != 0; --n) {
-        call_record r = draw(has_optional_record   ? verb::remove_nothing
+        call_record r = draw(spans_slots           ? verb::remove_nothing
                              : random_.percent(70) ? write_for(key)
                                                    : verb::read,
                              key);

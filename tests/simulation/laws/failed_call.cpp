@@ -120,8 +120,7 @@ bool failed_call::may_be_repeated() const {
     return std::ranges::all_of(siblings, [&](const call_record* r) {
         // The second run of a read must not see a later write.
         const bool is_later = call.reads() && call.how == way::pipeline && r->number > call.number;
-        const bool lacks_record = is_set(r) && !run.plan.servers.forbidden.empty();  // The user may not run EVAL.
-        return only_reads(r) || (run.takes_effect_once(*r) && !is_later && !lacks_record);
+        return only_reads(r) || (run.takes_effect_once(*r) && !is_later);
     });
 }
 

@@ -54,24 +54,14 @@ bool has_doubted_new_sentinels(const failed_call& f) {
 // waited for the former.
 bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
     const bool has_store = f.run.settings().repeat == repeat_policy::exactly_once;
-    // Writes for all keys that start while it is in progress wait for earlier ones with a record.
-    const auto starts_during_recorded_set = [&f](const call_record& write) {
-        return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
-            return r.number < write.number && r.by == f.call.by && r.what == verb::set && r.options.exactly_once &&
-                   !r.ended_before(write);
-        });
-    };
-    bool has_record = false;
     bool is_held = false;
     for (const call_record& r : f.run.calls.all()) {
         if (r.number > last) break;
         if (r.by != f.call.by || r.key != key || !r.writes() || r.done < f.call.started) continue;
         const bool is_stored =
             has_store && !r.options.repeatable && r.module_command == nullptr && f.run.confirmations_for(r) != 0;
-        const bool waits = is_held || (has_record && starts_during_recorded_set(r));
-        if (waits && !is_stored && !f.run.takes_effect_once(r)) return true;
-        is_held = is_held || is_stored || (r.options.exactly_once && r.what == verb::set);
-        has_record = has_record || r.options.exactly_once;
+        if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
+        is_held = is_held || is_stored;
     }
     return false;
 }

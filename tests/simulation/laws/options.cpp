@@ -131,17 +131,6 @@ class option_check {
         return stage_.servers.nodes.torn(stage_.servers.keys.chunk_with(r.key));
     }
 
-    // Its transaction or pipeline has no other writes for its slot.
-    [[nodiscard]] bool is_read_beside_sets(const call_record& r) const {
-        const auto has_write = [&](bool is_set) {
-            return std::ranges::any_of(stage_.calls.all(), [&](const call_record& other) {
-                return other.batch == r.batch && other.writes() && (other.what == verb::set) == is_set &&
-                       stage_.share_a_slot(r, other);
-            });
-        };
-        return r.reads() && has_write(true) && !has_write(false);
-    }
-
     // The request had the writes of other calls, too.
     [[nodiscard]] bool is_shared(const call_record& r, const sighting& at) const {
         const auto is_same = [&at](const sighting& other) { return other.on == at.on && other.replied == at.replied; };
@@ -163,11 +152,9 @@ class option_check {
             }
         }
         if (!r.options.no_retry || r.is_keyless() || r.what == verb::cached_read) return;
-        // A SET has one key. In a slot that moves, TRYAGAIN is about its record, and it is sent without one.
-        const bool skips_record = r.what == verb::set || is_read_beside_sets(r);
         const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [&](const sighting& at) {
             // For a shared script, TRYAGAIN may be about the keys of the others.
-            if (at.refusal.starts_with("TRYAGAIN")) return !skips_record && !is_shared(r, at);
+            if (at.refusal.starts_with("TRYAGAIN")) return !is_shared(r, at);
             return at.refusal.starts_with("LOADING") || at.refusal.starts_with("CLUSTERDOWN") ||
                    at.refusal.starts_with("NOREPLICAS");
         });

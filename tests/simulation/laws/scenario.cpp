@@ -139,7 +139,7 @@ void draw_configuration(scenario& s, dice& random) {
     s.shares_sentinels = p.sentinels != 0 && random.percent(15);
     s.observed = static_cast<observation>(random.below(4));
     draw_cache(s, random);
-    // Then writes that are safe to repeat run without a record.
+    // Then each write that needs a record must fail without having run.
     if (c.repeat == repeat_policy::exactly_once && random.percent(10)) p.forbidden = {"EVAL", "EVALSHA"};
 }
 

@@ -70,7 +70,7 @@ bool stage::takes_effect_once(const call_record& r) const {
     if (r.how >= way::session || r.module_command != nullptr) return false;
     if (r.options.exactly_once) return true;
     const bool by_setting = settings().repeat == repeat_policy::exactly_once && !r.options.repeatable;
-    return by_setting && (r.what == verb::append || r.what == verb::push);
+    return by_setting && (r.what == verb::append || r.what == verb::push || r.what == verb::set);
 }
 
 bool stage::is_cached_read_behind_write(const call_record& r) const {
@@ -95,7 +95,8 @@ int stage::confirmations_for(const call_record& r) const {
     if ((!r.writes() && r.what != verb::exec) || r.how == way::queued) return 0;
     const bool opts_out = (r.what == verb::exec ? calls.of(r.about) : r).options.unconfirmed || r.what == verb::pop;
     const int asked = r.options.confirmed_by != 0 || opts_out ? r.options.confirmed_by : settings().confirmed_by;
-    const bool is_recorded = takes_effect_once(r) && (r.what == verb::append || r.what == verb::push);
+    const bool is_recorded =
+        takes_effect_once(r) && (r.what == verb::append || r.what == verb::push || r.what == verb::set);
     return std::max(asked, is_recorded ? settings().min_replicas_acknowledging : 0);
 }
 

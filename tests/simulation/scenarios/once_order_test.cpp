@@ -26,7 +26,7 @@ SCENARIO_FOR(the_record_of_a_write, stays_until_the_next_write_has_checked_it, b
     const auto first = start(c, append("k", "a"));
     pass(90ms);
     const auto second = has_name ? start(c, append("k", "b").exactly_once("name", 10min)) : start(c, append("k", "b"));
-    const auto without_record = start(c, set("k", "c"));
+    const auto without_record = start(c, set("k", "c").repeatable());
     EXPECT_EQ(first.get().value(), 2);
     only.connections.hold_packets();
     EXPECT_EQ(ending_of(call(c, append("{k}other", "x").apart())), "ok");
@@ -62,7 +62,7 @@ SCENARIO(a_refused_script, is_sent_whole_again) {
     owner.node().reset = false;
     pass(round_trip);
     const auto next = start(c, append("b", "b"));
-    const auto without_record = start(c, set("b", "c"));
+    const auto without_record = start(c, set("b", "c").repeatable());
     EXPECT_EQ(refused.get().value(), 1);
     EXPECT_EQ(next.get().value(), 2);
     EXPECT_EQ(ending_of(without_record.get()), "ok");

@@ -73,15 +73,13 @@ SCENARIO(shared_call, write_that_has_timed_out_is_not_run_at_the_next_primary) {
     EXPECT_EQ(servers.replica().value_of("{b}late"), "1");
 }
 
-SCENARIO_FOR(shared_call, writes_and_reads_keep_their_order_after_a_refusal, int refusal, 0, 1, 2) {
+SCENARIO_FOR(shared_call, writes_keep_their_order_after_a_refusal, bool is_moving, false, true) {
     deployment servers{three_shards};
     async_client c{servers.settings("repeat=exactly_once&confirmed_by=1&command_timeout=30s")};
     call(c, set("b", "old")).value();
-    if (refusal == 0) servers.primary().node().scripts.clear();
-    if (refusal == 1) servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
+    if (!is_moving) servers.primary().node().scripts.clear();
     for (const auto chunk : servers.primary().node().word().chunks)
-        ASSERT_TRUE(refusal != 2 ||
-                    servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 1min, true));
+        ASSERT_TRUE(!is_moving || servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 200ms, true));
 
     std::deque<pending<result<bool>>> writes;
     std::deque<pending_text> reads;
@@ -90,17 +88,20 @@ SCENARIO_FOR(shared_call, writes_and_reads_keep_their_order_after_a_refusal, int
         if (i % 3 == 2) reads.push_back(start(c, get("b")));
     }
     for (const auto& write : writes) EXPECT_EQ(ending_of(write.get()), "ok");
-    for (std::size_t i = 0; i < reads.size(); ++i) EXPECT_EQ(reads[i].get().value(), std::to_string(3 * i + 2));
+    EXPECT_EQ(call(c, get("b")).value(), "8");
+    for (std::size_t i = 0; i < reads.size(); ++i) {
+        // A read passes the writes that wait for their slot.
+        EXPECT_EQ(reads[i].get().value(), is_moving ? "old" : std::to_string(3 * i + 2));
+    }
 }
 
-SCENARIO_FOR(shared_call, pipeline_for_several_slots_keeps_its_order_with_later_calls, int fault, 0, 1, 2, 3) {
+SCENARIO_FOR(shared_call, pipeline_for_several_slots_keeps_its_order_with_later_calls, int fault, 0, 1, 2) {
     deployment servers{fault == 0 ? three_sentinels : one_server_with_replica};
     async_client c{servers.settings(store)};
     if (fault != 0) call(c, incr("first")).value();
     servers.primary().forget_commands();
     if (fault == 1) servers.primary().node().scripts.clear();
-    if (fault == 2) servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
-    if (fault == 3) servers.primary().connections.lose_next_reply();
+    if (fault == 2) servers.primary().connections.lose_next_reply();
     pipeline all;
     all.add(set("a", "1"));
     all.add(set("b", "1"));
@@ -185,7 +186,7 @@ SCENARIO(without_replicas, write_that_overtakes_a_lost_script_fails_only_the_cal
     only.node().scripts.clear();
     const auto overtaken = start(c, append("a", "1"));
     const auto other = start(c, append("b", "1"));
-    const auto later = start(c, set("a", "2"));
+    const auto later = start(c, set("a", "2").repeatable());
     const auto next = start(c, append("b", "2"));
     const auto beside_it = start(c, append("c", "1"));
     const auto read = start(c, get("b"));
@@ -203,7 +204,7 @@ SCENARIO(without_replicas, writes_without_a_record_do_not_wait_for_shared_calls)
     for (int i = 0; i < 20; ++i) {
         start(c, append("a", "1"));
         start(c, append("b", "1"));
-        start(c, set("a", "2"));
+        start(c, set("a", "2").repeatable());
     }
     const auto last = start(c, get("a"));
     EXPECT_EQ(last.get().value(), "2");
@@ -218,7 +219,7 @@ SCENARIO(without_replicas, first_burst_of_a_client_does_not_take_a_round_trip_fo
     call(fresh, get("a")).value();
     for (int i = 0; i < 50; ++i) {
         start(fresh, append("a", "1"));
-        start(fresh, set("a", std::to_string(i)));
+        start(fresh, set("a", std::to_string(i)).repeatable());
     }
     const auto last = start(fresh, get("a"));
     EXPECT_EQ(last.get().value(), "49");

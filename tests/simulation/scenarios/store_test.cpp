@@ -48,14 +48,14 @@ SCENARIO(store, lost_script_fails_no_call_for_the_sake_of_another_key) {
     EXPECT_EQ(ending, "ok");
 }
 
-SCENARIO(store, exactly_once_set_is_not_overtaken_while_its_script_is_lost) {
+SCENARIO(store, exactly_once_set_does_not_run_after_a_later_write_while_its_script_is_lost) {
     deployment servers{one_server};
     async_client c{servers.settings()};
     call(c, set("k", "0").exactly_once()).value();
     servers.primary().node().scripts.clear();
     const auto first = start(c, set("k", "1").exactly_once());
     call(c, set("k", "2")).value();
-    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(first.get()), "server_error, not run");
     EXPECT_EQ(servers.primary().value_of("k"), "2");
 }
 
@@ -187,24 +187,54 @@ SCENARIO(store, reply_that_rests_on_the_write_of_another_client_waits_for_the_re
     EXPECT_TRUE(c.execute(outcome).has_value());
 }
 
-SCENARIO_FOR(store, sets_keep_their_order_with_reads_where_no_record_is_possible, bool is_moving, false, true) {
+SCENARIO(store, set_without_confirmation_does_not_run_again_after_a_lost_reply) {
+    deployment servers{one_server};
+    async_client c{servers.settings("repeat=exactly_once")};
+    call(c, set("k", "0")).value();
+    call(c, get("k")).value();  // Now the question about the eviction policy has its reply, too.
+    servers.primary().connections.lose_next_reply();
+    const auto first = start(c, set("k", "open"));
+    pass_until("the write", [&] { return servers.primary().value_of("k") == "open"; });
+    servers.primary().run({"SET", "k", "paid"});
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("k"), "paid");
+}
+
+SCENARIO(store, set_waits_for_the_replicas_that_must_acknowledge_unless_it_is_repeatable) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings("repeat=exactly_once&min_replicas_acknowledging=1&command_timeout=2s")};
+    c.execute(set("k", "0"));
+    servers.replica().stall_replication();
+    EXPECT_EQ(ending_of(c.try_execute(set("other", "1").repeatable())), "ok");
+    EXPECT_EQ(ending_of(c.try_execute(set("k", "1"))), "timed_out, has run");
+    EXPECT_EQ(ending_of(std::get<0>(c.try_execute(set("k", "2"), get("k")))), "timed_out, has run");
+}
+
+SCENARIO_FOR(store, sets_wait_while_their_slot_moves_and_name_it_at_their_deadline, const char* options, store::both,
+             "repeat=exactly_once&command_timeout=30s") {
     deployment servers{three_shards};
-    async_cluster c{servers.settings(both)};
+    async_cluster c{servers.settings(options)};
     servers.primary().run({"SET", "b", "old"});
     call(c, get("b")).value();
-    if (is_moving) {
-        for (const auto chunk : servers.primary().node().word().chunks)
-            ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 1min, true));
-    } else {
-        servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
+    const auto chunk = servers.world().keys.chunk_of(key_slot("b"));
+    servers.primary().node().migrating[chunk] = servers.primary(1).node().index();
+    const auto first = start(c, set("b", "1").within(2s));
+    const auto behind = start(c, set("b", "2").within(1s));
+    for (const auto* each : {&first, &behind}) {
+        ASSERT_EQ(ending_of(each->get()), "timed_out, not run");
+        const std::string text = each->get().error().text();
+        EXPECT_NE(text.find("slot " + std::to_string(key_slot("b")) + " was open"), std::string::npos) << text;
+        EXPECT_NE(text.find("repeatable()"), std::string::npos);
     }
-    const auto first = start(c, set("b", "created"));
-    const auto between = start(c, get("b"));
-    const auto second = start(c, set("b", "paid"));
-    EXPECT_EQ(call(c, get("b")).value(), "paid");
-    EXPECT_EQ(ending_of(first.get()), "ok");
-    EXPECT_EQ(between.get().value(), "created");
-    EXPECT_EQ(ending_of(second.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("b"), "old");
+    EXPECT_EQ(ending_of(call(c, set("b", "3").repeatable())), "ok");
+
+    const auto waiting = start(c, set("b", "4"));
+    pass(1s);
+    EXPECT_FALSE(waiting.has_ended());
+    servers.primary().node().migrating.erase(chunk);
+    EXPECT_EQ(ending_of(waiting.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("b"), "4");
 }
 
 enum class later_write : std::uint8_t { set, mset, append, transaction };
@@ -225,7 +255,7 @@ SCENARIO_FOR(store, no_write_passes_an_mset_whose_keys_are_on_two_nodes, int whi
     ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 200ms, true));
 
     const auto first = start(c, raw("MSET", "b", "first", "{b}new", "first"));
-    EXPECT_EQ(ending_of(call(c, set("{b}other", "not delayed"))), "ok");
+    EXPECT_EQ(ending_of(call(c, set("{b}other", "not delayed").repeatable())), "ok");
     EXPECT_FALSE(first.has_ended());
     if (kind == later_write::transaction) {
         transaction alone;
@@ -256,7 +286,7 @@ SCENARIO_FOR(store, mset_keeps_its_place_when_the_source_of_its_slot_fails_over,
     servers.replica().take_over();
     servers.replica().node().migrating[chunk] = target;
     pass(3s);
-    EXPECT_NE(servers.replica().count_of("MSET"), 0);
+    EXPECT_NE(servers.replica().count_of("EVAL") + servers.replica().count_of("EVALSHA"), 0);
     EXPECT_FALSE(later.has_ended());
 
     servers.replica().node().migrating.erase(chunk);

@@ -1,4 +1,4 @@
-// How commands and transactions take effect once, and when they may be sent without a record.
+// How commands and transactions take effect once.
 #include "features/exactly_once/once_plan.hpp"
 
 #include <string>
@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include "command_core/table.hpp"
-#include "features/exactly_once/once_groups.hpp"
 
 namespace valkeyxx::features::once_plan_test {
 namespace {
@@ -30,27 +29,27 @@ TEST(once_plan, of_a_command_has_only_that_command) {
     ASSERT_EQ(plan.commands().size(), 1U);
     EXPECT_EQ(plan.commands().front().bytes, request);
     EXPECT_EQ(plan.name(), nullptr);
-    EXPECT_FALSE(plan.is_optional());
 }
 
-TEST(once_plan, of_a_transaction_without_a_slot_is_optional_and_needs_a_single_server) {
+TEST(once_plan, of_a_transaction_without_a_slot_needs_a_single_server) {
     const std::string request = bytes_of("MULTI") + bytes_of("INCR", "a") + bytes_of("INCR", "b") + bytes_of("EXEC");
     const command_facts facts{.info = &info_of(command_id::exec), .how = handling::transaction};
     EXPECT_STREQ((once_plan{request, facts, false, false}.obstacle()), "it has no key");
     const once_plan plan{request, facts, false, true};
     ASSERT_EQ(plan.obstacle(), nullptr);
     EXPECT_EQ(plan.commands().size(), 2U);
-    EXPECT_TRUE(plan.is_optional());
 }
 
-TEST(put_off_commands, are_overtaken_by_commands_for_their_slot_and_by_those_without_keys) {
-    put_off_commands waiting;
-    EXPECT_FALSE(waiting.are_overtaken_by(facts_of("WAIT", "1", "0")));
-    waiting.add(facts_of("INCR", "a"));
-    EXPECT_FALSE(waiting.are_overtaken_by(facts_of("GET", "b")));
-    EXPECT_TRUE(waiting.are_overtaken_by(facts_of("GET", "a")));
-    EXPECT_TRUE(waiting.are_overtaken_by(facts_of("WAIT", "1", "0")));
-    EXPECT_TRUE(waiting.are_overtaken_by(facts_of("PUBLISH", "news", "1")));
+TEST(needs_record, holds_for_each_write_and_for_no_read) {
+    const auto needs = [](const auto&... words) { return needs_record(facts_of(words...), bytes_of(words...)); };
+    EXPECT_TRUE(needs("INCR", "a"));
+    EXPECT_TRUE(needs("SET", "a", "1"));
+    EXPECT_TRUE(needs("EXPIRE", "a", "3600"));
+    EXPECT_FALSE(needs("GET", "a"));
+    EXPECT_FALSE(needs("PING"));
+    const command_facts safe{.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
+    EXPECT_TRUE(needs_record(safe, bytes_of("MULTI") + bytes_of("SET", "a", "1") + bytes_of("EXEC")));
+    EXPECT_FALSE(needs_record(safe, bytes_of("MULTI") + bytes_of("GET", "a") + bytes_of("EXEC")));
 }
 
 }  // namespace

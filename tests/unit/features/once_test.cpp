@@ -291,11 +291,11 @@ TEST(once_groups, have_only_keys_that_are_on_one_server) {
     for (int i = 1; key_slot(twin) != key_slot("a"); ++i) twin = std::to_string(i);
     const std::vector<encoded_command> commands{incr("a").encoded(), incr("a").encoded(), incr("{a}1").encoded(),
                                                 incr(twin).encoded()};
-    EXPECT_EQ(grouped(commands, once_scope::harmful, true), (groups{{0, 1, 2, 3}}));
-    EXPECT_EQ(grouped(commands, once_scope::harmful, true, key_places::unknown), (groups{{0, 1, 2}, {3}}));
-    EXPECT_EQ(grouped(commands, once_scope::harmful, true, key_places::by_proxy), (groups{{0, 1}, {2}, {3}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes, true), (groups{{0, 1, 2, 3}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes, true, key_places::unknown), (groups{{0, 1, 2}, {3}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes, true, key_places::by_proxy), (groups{{0, 1}, {2}, {3}}));
     const std::vector<encoded_command> spanning{incr("a").encoded(), del("a", "b").encoded(), incr("b").encoded()};
-    EXPECT_EQ(grouped(spanning, once_scope::harmful, true, key_places::by_proxy), (groups{{0}, {2}}));
+    EXPECT_EQ(grouped(spanning, once_scope::writes, true, key_places::by_proxy), (groups{{0}, {2}}));
 }
 
 using index_lists = std::vector<std::vector<std::uint32_t>>;
@@ -319,16 +319,16 @@ std::vector<once_member> of_store(const std::vector<encoded_command>& commands) 
 
 std::vector<once_group> joined(const std::vector<encoded_command>& commands) {
     const auto all = of_store(commands);
-    return join_slots(all, group_once(all, once_scope::harmful, true));
+    return join_slots(all, group_once(all, once_scope::writes, true));
 }
 
 TEST(once_groups, confirmed_writes_of_different_slots_are_joined) {
     const auto a = set("a", "1").encoded();
     const auto b = set("b", "1").encoded();
     EXPECT_EQ(commands_of(joined({a, incr("c").encoded(), get("a").encoded(), b, get("c").encoded()})),
-              (index_lists{{0, 1, 3, 4}}));
-    EXPECT_EQ(commands_of(joined({a, get("b").encoded()})), index_lists{});
-    EXPECT_EQ(commands_of(joined({incr("a").confirmed_by(0).encoded(), b})), (index_lists{{0}}));
+              (index_lists{{0, 1, 2, 3, 4}}));
+    EXPECT_EQ(commands_of(joined({a, get("b").encoded()})), (index_lists{{0}}));
+    EXPECT_EQ(commands_of(joined({incr("a").confirmed_by(0).encoded(), b})), (index_lists{{0}, {1}}));
 }
 
 TEST(once_groups, joined_write_passes_no_command_that_it_has_to_follow) {
@@ -360,47 +360,32 @@ TEST(once_groups, refused_group_is_divided_into_its_parts_or_by_key) {
     EXPECT_EQ(commands_of(divide(whole, all, key_places::by_slot)), (index_lists{{0, 2, 3}, {1}}));
     const auto by_key = divide(whole, all, key_places::by_proxy);
     EXPECT_EQ(commands_of(by_key), (index_lists{{0, 2}, {1}, {3}}));
-    EXPECT_TRUE(by_key.at(1).is_single);
 }
 
 TEST(once_groups, slot_with_a_harmful_command_goes_together) {
     const std::vector<encoded_command> commands{get("a").encoded(), get("b").encoded(), incr("a").encoded(),
                                                 set("b", "1").encoded(), get("a").encoded()};
     using groups = std::vector<std::vector<std::uint32_t>>;
-    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0, 2, 4}, {1, 3}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes), (groups{{0, 2, 4}, {1, 3}}));
     EXPECT_EQ(grouped(commands, once_scope::marked), groups{});
 }
 
-TEST(once_groups, are_optional_unless_a_write_needs_its_record) {
-    const auto is_optional = [](const std::vector<encoded_command>& commands) {
-        std::vector<once_member> all;
-        all.reserve(commands.size());
-        for (const auto& c : commands) all.push_back(member(c));
-        const bool optional = group_once(all, once_scope::harmful, true).at(0).is_optional;
-        EXPECT_EQ(group_once(all, once_scope::required, true).empty(), optional);
-        return optional;
-    };
-    EXPECT_TRUE(is_optional({set("a", "1").encoded(), expire("a", 1h).encoded()}));
-    EXPECT_TRUE(is_optional({raw("RPOPLPUSH", "a", "b").encoded()}));
-    EXPECT_TRUE(is_optional({raw("JSON.ARRAPPEND", "a", "$", "1").encoded()}));
-    EXPECT_FALSE(is_optional({raw("RPOPLPUSH", "a", "b").encoded(), incr("a").encoded()}));
-}
-
-TEST(once_groups, commands_that_can_be_repeated_as_they_are_need_no_record) {
+TEST(once_groups, each_write_gets_a_record_and_reads_alone_get_none) {
     using groups = std::vector<std::vector<std::uint32_t>>;
     const auto read = get("a").encoded();
     const auto write = set("a", "1").encoded();
-    EXPECT_EQ(grouped({read, read, read}, once_scope::harmful), groups{});
-    EXPECT_EQ(grouped({write, read, read}, once_scope::harmful), groups{});
-    EXPECT_EQ(grouped({write, expire("a", 1min).encoded()}, once_scope::harmful), (groups{{0, 1}}));
+    EXPECT_EQ(grouped({read, read, read}, once_scope::writes), groups{});
+    EXPECT_EQ(grouped({write, read, read}, once_scope::writes), (groups{{0, 1, 2}}));
+    EXPECT_EQ(grouped({set("a", "1").exactly_once().encoded(), read}, once_scope::marked), (groups{{0, 1}}));
+    EXPECT_EQ(grouped({write, expire("a", 1min).encoded()}, once_scope::writes), (groups{{0, 1}}));
 }
 
 TEST(once_groups, command_with_keys_of_several_slots_joins_all_on_one_server) {
     using groups = std::vector<std::vector<std::uint32_t>>;
     const std::vector<encoded_command> commands{incr("a").encoded(), raw("RPOPLPUSH", "a", "b").encoded(),
                                                 get("b").encoded()};
-    EXPECT_EQ(grouped(commands, once_scope::harmful, true), (groups{{0, 1, 2}}));
-    EXPECT_EQ(grouped(commands, once_scope::harmful, false), (groups{{0}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes, true), (groups{{0, 1, 2}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes, false), (groups{{0}}));
 }
 
 TEST(once_groups, command_that_cannot_join_keeps_its_place) {
@@ -408,7 +393,7 @@ TEST(once_groups, command_that_cannot_join_keeps_its_place) {
     const std::vector<encoded_command> commands{incr("a").encoded(),     eval("return 1", {"a"}).encoded(),
                                                 incr("a").encoded(),     get("a").encoded(),
                                                 del("a", "b").encoded(), incr("a").encoded()};
-    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0}, {2, 3}, {5}}));
+    EXPECT_EQ(grouped(commands, once_scope::writes), (groups{{0}, {2, 3}, {5}}));
 }
 
 TEST(once_groups, only_marked_slots_if_the_client_does_not_ask_for_more) {
@@ -424,10 +409,10 @@ TEST(once_groups, command_that_takes_effect_once_by_itself_needs_others_to_do_so
     const auto beside = [](const encoded_command& c, once_scope which) {
         return grouped({get("a").encoded(), c, set("a", "1").encoded(), get("b").encoded()}, which);
     };
-    EXPECT_EQ(beside(eval("return 1", {"a"}).encoded(), once_scope::harmful), around);
-    EXPECT_EQ(beside(script{"return 1"}.call({"a"}).encoded(), once_scope::harmful), around);
+    EXPECT_EQ(beside(eval("return 1", {"a"}).encoded(), once_scope::writes), around);
+    EXPECT_EQ(beside(script{"return 1"}.call({"a"}).encoded(), once_scope::writes), around);
     EXPECT_EQ(beside(eval("return 1", {"a"}).exactly_once().encoded(), once_scope::marked), around);
-    for (const auto which : {once_scope::marked, once_scope::harmful}) {
+    for (const auto which : {once_scope::marked, once_scope::writes}) {
         EXPECT_EQ(beside(incr("a").exactly_once("name", 1h).encoded(), which), around);
         EXPECT_EQ(beside(set("a", "2").exactly_once("name", 1h).encoded(), which), around);
     }
@@ -442,7 +427,7 @@ TEST(once_groups, write_speaks_for_its_group) {
     const auto speaker = [](const std::vector<encoded_command>& commands) {
         std::vector<once_member> all;
         for (const auto& c : commands) all.push_back(member(c));
-        return group_once(all, once_scope::harmful, false).at(0).harmful;
+        return group_once(all, once_scope::writes, false).at(0).harmful;
     };
     const auto read = get("a").encoded();
     const auto write = set("a", "1").encoded();
@@ -457,12 +442,12 @@ TEST(once_groups, commands_without_a_slot_are_cheap_among_those_for_many_slots) 
         commands.push_back(incr(std::to_string(i)).encoded());
         commands.push_back(publish("news", "x").encoded());
     }
-    EXPECT_EQ(grouped(commands, once_scope::harmful).size(), 200'000U);
+    EXPECT_EQ(grouped(commands, once_scope::writes).size(), 200'000U);
 }
 
 TEST(once_groups, long_ones_are_split) {
     const std::vector<encoded_command> commands(2500, incr("a").encoded());
-    const auto found = grouped(commands, once_scope::harmful);
+    const auto found = grouped(commands, once_scope::writes);
     ASSERT_EQ(found.size(), 3U);
     EXPECT_EQ(found[0].size(), 1000U);
     EXPECT_EQ(found[2].front(), 2000U);

@@ -17,7 +17,7 @@ void once_order::place::find_earlier(std::vector<const request*>& calls) const {
     calls.erase(std::unique(calls.begin(), calls.end()), calls.end());
 }
 
-void once_order::enter(place& p, bool by_key, risk of_refusal) {
+void once_order::enter(place& p, bool by_key, bool has_record_elsewhere) {
     caller* const whose = p.call->order.caller;
     const auto keys = p.call->wrapped()->keys();
     claims_.clear();
@@ -34,10 +34,9 @@ void once_order::enter(place& p, bool by_key, risk of_refusal) {
     for (const routing::key_id key : keys.first(by_key ? keys.size() : 0)) claims_.push_back({.name = {.of = key}});
     if (claims_.empty()) return;
     sequences_.join(p, p.whole->number(), claims_);
-    p.holds_for = by_key ? of_refusal : risk::none;
+    p.has_record_elsewhere = by_key && has_record_elsewhere;
     p.is_confirmed = p.call->is_confirmed();
     holding_ += holds(p) ? 1 : 0;
-    optional_ += p.holds_for == risk::optional ? 1 : 0;
     confirmed_ += p.is_confirmed ? 1 : 0;
     if (whose != nullptr) ++whose->once;
 }
@@ -45,7 +44,6 @@ void once_order::enter(place& p, bool by_key, risk of_refusal) {
 void once_order::leave(place& p) noexcept {
     sequences_.leave(p);
     holding_ -= holds(p) ? 1 : 0;
-    optional_ -= p.holds_for == risk::optional ? 1 : 0;
     confirmed_ -= p.is_confirmed ? 1 : 0;
     if (p.call->has_caller()) --p.call->order.caller->once;
 }

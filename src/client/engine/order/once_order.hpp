@@ -20,18 +20,11 @@ namespace valkeyxx::clients {
 
 class once_order {
   public:
-    /// Why the server may refuse a record without which the call would not fail. No later write must overtake it then.
-    enum class risk : std::uint8_t {
-        none,
-        other_slot,  ///< the record is in another slot than the keys; no risk once the server has kept such a record
-        optional,    ///< the call is a SET or the like, which can do without a record
-    };
-
     /// The place of a call, which lives in the call.
     struct place : routing::sequences::member {
         const request* call = nullptr;
         const request* whole = nullptr;  ///< in whose place the call is sent
-        risk holds_for = risk::none;
+        bool has_record_elsewhere = false;
         bool is_confirmed = false;
 
         /// Replaces the contents of `calls` with those directly before this one, each once.
@@ -40,17 +33,21 @@ class once_order {
 
     /// The call starts. Changes nothing if it throws.
     /// @param by_key  it keeps its order with the other calls of the client
-    void enter(place& p, bool by_key, risk of_refusal);
+    /// @param has_record_elsewhere  its record is in another slot than its keys. If the server refuses that, the call
+    /// is
+    ///                              sent again with another record, and no later write must have overtaken it
+    void enter(place& p, bool by_key, bool has_record_elsewhere);
     /// It has a result, or has been given up. Requires has_joined().
     void leave(place& p) noexcept;
 
     [[nodiscard]] bool empty() const noexcept { return sequences_.empty(); }
-    /// Whether writes without a record wait for the replies to the calls for their keys, since one of these has a risk.
+    /// Whether writes without a record wait for the replies to the calls for their keys, since the server may
+    /// refuse a record of these for its slot.
     [[nodiscard]] bool holds_writes() const noexcept { return holding_ != 0; }
-    /// The server has kept a record in another slot than the keys. Calls that are open have that risk no longer.
+    /// The server has kept a record in another slot than the keys. It will not refuse those of open calls.
     void trust_other_slots() noexcept {
         trusts_other_slots_ = true;
-        holding_ = optional_;
+        holding_ = 0;
     }
 
     // False: a request need not wait for the reply to one of these calls. routing::must_wait() is exact.
@@ -60,14 +57,11 @@ class once_order {
     [[nodiscard]] bool may_precede_sibling(const request& r) const noexcept;
 
   private:
-    [[nodiscard]] bool holds(const place& p) const noexcept {
-        return p.holds_for == risk::optional || (p.holds_for == risk::other_slot && !trusts_other_slots_);
-    }
+    [[nodiscard]] bool holds(const place& p) const noexcept { return p.has_record_elsewhere && !trusts_other_slots_; }
 
     routing::sequences sequences_;
     std::vector<routing::claim> claims_;
     std::size_t holding_ = 0;
-    std::size_t optional_ = 0;  // of these
     std::size_t confirmed_ = 0;
     bool trusts_other_slots_ = false;
 };

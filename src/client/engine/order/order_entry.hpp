@@ -31,7 +31,6 @@ class order_entry final : public routing::call_order::call, public timed {
     std::unique_ptr<value> early_reply;
     /// The node of the step that it has had to put off: one after ASK, or one for the connection with READONLY.
     routing::node_id sent_on_to = routing::no_node;
-    routing::node_id split_at = routing::no_node;    ///< see request_order::may_be_split()
     routing::order_key enrolled = routing::no_slot;  ///< what its sequences were chosen for
     std::uint64_t calm_since = 0;                    ///< see request_order::changes_; 0: it has had trouble
     bool has_just_passed = false;                    ///< request_order::lets_pass() after a wait, and is being routed

@@ -162,7 +162,7 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
         if (from == origin::routed && e->now().node == next.node && e->enrolled == order) return true;
     }
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
-    const routing::intent wish = intent_of(engine_, r, way_of(engine_, r, node, next));
+    const routing::intent wish = intent_of(engine_, r, way_of(r, node, next));
     const bool is_usual = wish.way.kind == routing::way_kind::shared;
     const bool meets_records = may_meet_records(r, wish);
     if (r.order.entry == nullptr && is_usual && !meets_records && !is_watched(r, node)) return true;
@@ -182,7 +182,7 @@ bool request_order::message_keeps_order(request& r, const routing::step& next) {
     if (group >= publishers_.size()) publishers_.resize(group == 0 ? 1 : slot_count + 1, no_node);
     const routing::node_id before = publishers_[group];
     if (before != node) watch(before);
-    const routing::way_to_node way = way_of(engine_, r, node, {});
+    const routing::way_to_node way = way_of(r, node, {});
     const bool is_usual = way.kind == routing::way_kind::shared;
     if (!is_usual) watch(node);
     if (r.order.entry != nullptr || !is_usual || (troubled_ != 0 && has_messages_) || is_watched(r, node)) {
@@ -283,6 +283,11 @@ io::time_point request_order::join_next_try(const request& r, io::time_point own
     if (next.at + (next.at - now) > r.deadline()) return std::min(own, next.at);
     ++next.requests;
     return next.at;
+}
+
+bool request_order::was_open(std::uint16_t slot, io::time_point since) const noexcept {
+    const auto found = next_try_.find(slot);
+    return found != next_try_.end() && found->second.at >= since;
 }
 
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
@@ -459,10 +464,6 @@ bool request_order::returned(request& r, returning how, const request* in_place_
     calls_.set_overtakers(e, how != returning::unharmed ? overtakers : decltype(overtakers){});
     if (r.is_held_by(retries_)) calls_.wake(e);
     return !routing::is_overtaken(e.now()) || survives_verdict(e);
-}
-
-void request_order::may_be_split(request& r) const noexcept {
-    if (r.order.entry != nullptr) r.order.entry->split_at = primary_for(engine_, r);
 }
 
 bool request_order::has_run_early(request& r, reply_view reply) noexcept try {

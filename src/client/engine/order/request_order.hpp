@@ -100,6 +100,8 @@ class request_order {
     void topology_news() noexcept { topology_.look_again_soon(); }
     /// Fails the requests that wait for a recent topology.
     void stop_waiting_for_topology(const error& why) noexcept;
+    /// Whether a request for the slot has waited after TRYAGAIN since that time.
+    [[nodiscard]] bool was_open(std::uint16_t slot, io::time_point since) const noexcept;
     [[nodiscard]] const retry_queue& retries() const noexcept { return retries_; }
     [[nodiscard]] once_order& once_calls() noexcept { return once_; }
 
@@ -123,9 +125,6 @@ class request_order {
     /// The request will be sent again, after the later ones that are on their way. False: it has failed instead.
     /// @param in_place_of  the request that the server has refused, if that is another one
     [[nodiscard]] bool returned(request& r, returning how, const request* in_place_of = nullptr);
-    /// The request has returned, and no record keeps its order any more. Its keys may be on two nodes, so it can get
-    /// TRYAGAIN while a later call runs. No call for its keys follows it closely until its slot is in another shard.
-    void may_be_split(request& r) const noexcept;
     /// A request with an order_entry has a reply. True: it is a read that has run too early, and waits now.
     [[nodiscard]] bool has_run_early(request& r, reply_view reply) noexcept;
     /// The request may have run, and its reply cannot be used.

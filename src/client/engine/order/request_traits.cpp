@@ -21,7 +21,7 @@ routing::behind_records records_before(engine& e, const request& r) noexcept {
     // A write that has lost a connection may be repeated on one of its own, where a cached read would pass it.
     if (r.order.follows_write) return r.route.last_error ? awaits_all : follows;
     if (!routing::may_be_replicated(r.facts())) return follows;
-    if (r.order.without_record || e.order().once_calls().holds_writes()) return awaits_all;
+    if (e.order().once_calls().holds_writes()) return awaits_all;
     return e.runs_once() ? awaits_confirmed : follows;
 }
 
@@ -95,14 +95,10 @@ routing::node_id primary_for(const engine& e, const request& r) noexcept {
 
 // After TRYAGAIN, the node may refuse the command again, and run the next one of its caller. Of the calls with records
 // for a key, only the first one asks whether the slot has moved.
-routing::way_to_node way_of(const engine& e, const request& r, routing::node_id node,
-                            const routing::step& next) noexcept {
+routing::way_to_node way_of(const request& r, routing::node_id node, const routing::step& next) noexcept {
     using enum routing::way_kind;
     const bool asks_first = r.has_caller() || (r.is_wrapped() && r.order.entry != nullptr && r.order.entry->is_probe);
-    const routing::node_id split_at = r.order.entry != nullptr ? r.order.entry->split_at : routing::no_node;
-    const bool may_be_split = split_at != routing::no_node &&
-                              (next.asking || node == split_at || node == e.router().head_of_own_shard(split_at));
-    const bool is_alone = r.route.attempt.is_suspect() || may_be_split || (asks_first && r.route.attempt.was_split());
+    const bool is_alone = r.route.attempt.is_suspect() || (asks_first && r.route.attempt.was_split());
     if (is_alone) return {.node = node, .kind = alone};
     return {.node = node, .kind = next.asking ? asked : next.reading ? reading : shared};
 }
@@ -130,7 +126,7 @@ bool is_refusal(const request& r, reply_view reply) {
 }
 
 bool must_not_run_late(const engine& e, const request& r) noexcept {
-    return r.order.in_moving_slot || (e.runs_once() && !r.is_wrapped() && must_not_be_undone(r));
+    return e.runs_once() && !r.is_wrapped() && must_not_be_undone(r);
 }
 
 }  // namespace valkeyxx::clients

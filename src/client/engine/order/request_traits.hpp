@@ -23,16 +23,14 @@ namespace valkeyxx::clients {
 /// The primary of its slot; `no_node`: there is none.
 [[nodiscard]] routing::node_id primary_for(const engine& e, const request& r) noexcept;
 /// How it reaches the node with this step.
-[[nodiscard]] routing::way_to_node way_of(const engine& e, const request& r, routing::node_id node,
-                                          const routing::step& next) noexcept;
+[[nodiscard]] routing::way_to_node way_of(const request& r, routing::node_id node, const routing::step& next) noexcept;
 [[nodiscard]] routing::intent intent_of(engine& e, const request& r, routing::way_to_node way) noexcept;
 
 /// Whether a second run changes nothing, so that the request can be sent again if it has run too early.
 [[nodiscard]] bool can_read_again(const request& r) noexcept;
 /// Whether the reply shows that the request has not run. Throws std::bad_alloc.
 [[nodiscard]] bool is_refusal(const request& r, reply_view reply);
-/// Whether any refusal of the request is as strict as NOSCRIPT: it is a write of a store that cannot have a record,
-/// or it has given up its record in a slot that moves.
+/// Whether any refusal of the request is as strict as NOSCRIPT: it is a write of a store that cannot have a record.
 [[nodiscard]] bool must_not_run_late(const engine& e, const request& r) noexcept;
 
 }  // namespace valkeyxx::clients

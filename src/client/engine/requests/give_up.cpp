@@ -57,6 +57,9 @@ error timeout_of(engine& e, const request& r, routing::overdue_request state, ro
     state.last_error = awaited != routing::no_node ? router.status(awaited).why() : nullptr;
     if (r.route.last_error && (state.last_error == nullptr || tried.was_shut_out()))
         state.last_error = &*r.route.last_error;
+    if (r.is_wrapped() && tried.has_slot() &&
+        (tried.was_split() || e.order().was_open(tried.slot(), e.time_of_call(r))))
+        state.open_slot = tried.slot();
     return routing::timeout_error(state);
 }
 

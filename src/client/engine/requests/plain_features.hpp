@@ -37,7 +37,7 @@ class plain_features {
         if (context_.closed() || facts.how != handling::ordinary || (traces_ && routing::runs_program(facts)))
             return none;
         if (!facts.info->has(command_flags::readonly)) {
-            if (tracks_writes_ || (runs_once_ && !facts.repeatable)) return none;
+            if (tracks_writes_ || runs_once_) return none;
             if ((confirms_ || caches_) && !hooks::allows_plain(engine_, facts)) return none;
         } else if (confirms_ && !hooks::allows_plain(engine_, facts)) {
             return none;

@@ -58,7 +58,7 @@ bool request_limits::admits(request& r) {
     if (engine_.report().wants_commands()) engine_.report().started(r);
     r.move_to(for_client_);
     r.route.attempt.reset({});
-    r.waited.reason = is_paused ? wait_reason::earlier : wait_reason::room;
+    r.waited.reason = wait_reason::room;
     r.room.waits = true;  // for its parts, which start while later calls still wait
     admission_.enqueue(r);
     if (engine_.is_undecided()) {
@@ -102,9 +102,7 @@ void request_limits::client_queue::give_up(engine& e, request& r, giving_up why)
     const bool is_cancelled = why == giving_up::cancelled;
     error cause{errc::cancelled, "cancelled"};
     if (!e.is_undecided()) {
-        const bool was_paused = r.waited.reason == wait_reason::earlier;
-        cause = routing::no_room_error(
-            is_cancelled, was_paused ? "the client waits for its first exactly-once transaction" : e.limits().load());
+        cause = routing::no_room_error(is_cancelled, e.limits().load());
     } else if (!is_cancelled) {
         cause = routing::no_answer_of_seed(e.settings().seeds.front(), e.updater().problem());
     }
@@ -291,7 +289,8 @@ void request_limits::refuse_waiting(const error& why, const std::function<bool(c
 void request_limits::layout_is_decided() noexcept {
     // A request that starts gets its time to block from request_preparer.
     for (request& r : admission_.waiting()) r.set_deadline(r.deadline() - engine_.preparer().time_to_block(r));
-    resume();
+    admission_.set_paused(false);
+    admit_waiting();
 }
 
 void request_limits::close(const error& why) noexcept {

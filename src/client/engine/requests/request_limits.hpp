@@ -67,14 +67,9 @@ class request_limits {
         return admission_.next_can_go() || (!full_.empty() && any_shard_queue_moves());
     }
     void admit_waiting() noexcept;
-    /// New calls wait in their order until resume(). The parts of calls that have started do not.
-    void pause() noexcept { admission_.set_paused(true); }
+    /// In layout::undecided, new calls wait in their order. Whether one of this size will have room afterwards.
     [[nodiscard]] bool has_room_after_pause(std::size_t bytes) const noexcept {
         return admission_.takes_after_pause(bytes);
-    }
-    void resume() noexcept {
-        admission_.set_paused(false);
-        admit_waiting();
     }
     /// An attempt to reach the seed has failed in layout::undecided. That counts as a retry for each waiting request.
     void count_retry() noexcept {
