@@ -45,7 +45,7 @@ void as_exceptions(vk::cluster& cluster) {
     cluster.connect();
     try {
         // WAIT blocks for ten seconds, since there are no 99 replicas. The command's deadline comes first.
-        cluster.execute(vk::raw("WAIT", "99", "10000").within(100ms));
+        cluster.new_session().execute(cmd::wait(99, 10s).within(100ms));
     } catch (const vk::exception& late) {
         if (late.error() == vk::errc::timed_out) show(late.error());
     }

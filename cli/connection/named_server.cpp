@@ -107,7 +107,8 @@ standing named_server::ask_role() try {
 }
 
 // The usual connection is preferred: after a change of the password or port, only it still works.
-result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c) {
+result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c,
+                                kept_connection* kept) {
     // With slots it would be for the whole cluster, and without them for this node. Either guess could do harm.
     if (role_ == standing::unidentified && scope_of(words) == command_scope::deployment &&
         !sets_own_setting(words, name_.is_exact)) {
@@ -116,11 +117,16 @@ result<value> named_server::run(std::span<const std::string_view> words, const c
                          " does not tell if it has slots; give the user the right +cluster|myid, name the node as its "
                          "cluster lists it, or use exec with --node, --all-primaries or --all-nodes"};
     }
-    if (settings_.cluster || was_left()) return link().run(c);
+    if (settings_.cluster || was_left()) {
+        auto reply = link().run(c);
+        if (reply && kept != nullptr) kept->note_command(words, nullptr);
+        return reply;
+    }
     // With a target, it would not wait for a server that is starting. Of the commands about itself, a server redirects
     // only CLUSTER FLUSHSLOT.
     const bool is_about_itself = concerns_one_node(words) && !same_word(words[0], "CLUSTER");
     const bool stays_anyway = is_alone() && (is_about_itself || role() == standing::primary);
+    if (kept != nullptr) return stays_anyway ? kept->run(usual_(), words, c) : kept->run_at(usual_(), name_.address, c);
     return stays_anyway ? usual_().try_execute(c) : usual_().try_execute(c, on(name_.address));
 }
 

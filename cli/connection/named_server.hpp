@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/connection/command_scope.hpp"
+#include "cli/connection/kept_connection.hpp"
 #include "cli/connection/node_link.hpp"
 #include "cli/connection/time_limit.hpp"
 
@@ -39,7 +40,9 @@ class named_server {
     bool was_left() { return !settings_.cluster && has_left(usual_(), name_.address); }
     node_link& link();
     /// Runs a command that keeps() or also_needs() has chosen there, or nowhere.
-    result<value> run(std::span<const std::string_view> words, const command<value>& c);
+    /// @param kept  takes the place of the usual connection; may be nullptr
+    result<value> run(std::span<const std::string_view> words, const command<value>& c,
+                      kept_connection* kept = nullptr);
     [[nodiscard]] const server_name& name() const { return name_; }
 
   private:

@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 22> of_one_node{
 // Subcommands of these commands that have the same reply on every node.
 constexpr std::array<std::string_view, 4> of_all{"CAT", "GENPASS", "HELP", "KEYSLOT"};
 
-// Where the library sends commands without a target. A test compares these lists with its table.
+// Where the library sends commands without a target, and the program WAIT. A test compares these lists with its table.
 constexpr auto for_all_nodes = std::to_array<std::string_view>(
     {"ACL DELUSER", "ACL SAVE", "ACL SETUSER", "COMMANDLOG GET", "COMMANDLOG LEN", "COMMANDLOG RESET",
      "CONFIG RESETSTAT", "CONFIG REWRITE", "CONFIG SET", "LATENCY RESET", "SCRIPT FLUSH", "SCRIPT LOAD", "SLOWLOG GET",
@@ -61,6 +61,10 @@ bool tells_of_a_node(std::string_view name) noexcept {
 
 bool may_end_a_node(std::string_view name) noexcept {
     return same_word(name, "SHUTDOWN") || same_word(name, "DEBUG");
+}
+
+bool waits_for_replicas(std::string_view name) noexcept {
+    return same_word(name, "WAIT") || same_word(name, "WAITAOF");
 }
 
 bool changes_primary(std::string_view name) noexcept {

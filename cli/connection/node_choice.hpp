@@ -32,6 +32,8 @@ bool may_need_primary(std::string_view name) noexcept;
 bool tells_of_a_node(std::string_view name) noexcept;
 /// The command may end or stop the node: SHUTDOWN, DEBUG.
 bool may_end_a_node(std::string_view name) noexcept;
+/// WAIT and WAITAOF, which need a session.
+bool waits_for_replicas(std::string_view name) noexcept;
 /// REPLICAOF or SLAVEOF. A client that the server has redirected before must then begin at that server again.
 bool changes_primary(std::string_view name) noexcept;
 

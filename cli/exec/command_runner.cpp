@@ -7,14 +7,17 @@
 #include <vector>
 
 #include <valkeyxx/observer.hpp>
+#include <valkeyxx/session.hpp>
 #include <valkeyxx/topology_refresh.hpp>
 
 #include "base/same_word.hpp"
 #include "cli/connection/node_choice.hpp"
+#include "cli/connection/node_tasks.hpp"
 #include "cli/connection/roster.hpp"
 #include "cli/exec/delivery_watch.hpp"
 #include "cli/observation/observation.hpp"
 #include "cli/output/text.hpp"
+#include "cli/prompt/made_reply.hpp"
 
 namespace valkeyxx::cli {
 
@@ -46,6 +49,29 @@ bool is_redirect(const result<value>& reply) {
     return !reply && (reply.error().server_code() == "MOVED" || reply.error().server_code() == "ASK");
 }
 
+result<value> as_from_server(const result<value>& reply) {
+    return reply ? reply : result<value>{in_words_of_server(reply.error())};
+}
+
+std::vector<endpoint> addresses_of(const shard_map& known, bool with_primaries, bool with_replicas) {
+    std::vector<endpoint> all;
+    for (const shard_info& shard : known.shards()) {
+        if (with_primaries) all.push_back(shard.primary.address);
+        if (!with_replicas) continue;
+        for (const node_info& replica : shard.replicas) all.push_back(replica.address);
+    }
+    return all;
+}
+
+// Of two replies to WAIT or WAITAOF.
+value lower_counts(const value& one, const value& other) {
+    const auto lower = [](reply_view a, reply_view b) {
+        return value{a.as_integer().value() <= b.as_integer().value() ? a : b};
+    };
+    if (one.size() != 2 || other.size() != 2) return lower(one.view(), other.view());
+    return prompt::array_reply({lower(one.view()[0], other.view()[0]), lower(one.view()[1], other.view()[1])});
+}
+
 config watched(config settings, std::shared_ptr<observer> watch) {
     settings.watcher = both(settings.watcher, std::move(watch));
     return settings;
@@ -63,6 +89,7 @@ class command_runner::state {
     int run(std::span<const std::string_view> words) {
         answered_by_.reset();
         call c = prepare(words);
+        if (waits_for_replicas(words[0])) return run_wait(c);
         if (choices_.to && !choices_.to->many()) return print(c, run_only_at(c, choices_.to->nodes().at(0)));
         const named_node* const named = servers_.named(c.limit, c.request.encoded().name());
         if (choices_.to) {
@@ -104,6 +131,15 @@ class command_runner::state {
         return &*home_;
     }
 
+    // A session stays at one server, and its writes have no records.
+    kept_connection* kept() {
+        if (choices_.to) return choices_.to->many() ? nullptr : choices_.kept;
+        const config& settings = servers_.settings();
+        const bool fits = !has_several(on_all_nodes()) && settings.reads == read_from::primary &&
+                          settings.repeat != repeat_policy::exactly_once;
+        return fits ? choices_.kept : nullptr;
+    }
+
     void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) const {
         const auto& named = choices_.named;
         if (choices_.to || !named || !named->is_exact || !node || *node == named->address) return;
@@ -133,7 +169,7 @@ class command_runner::state {
 
     int run_at_home(const call& c, const named_node* named) {
         const config& settings = servers_.settings();
-        const auto reply = home_->run(c.words, c.timed());
+        const auto reply = home_->run(c.words, c.timed(), kept());
         if (reply || is_error_reply(reply.error())) answered_by_ = home_->name().address;
         print(c, reply);
         if (named != nullptr && !named->has_peers) return 0;
@@ -167,13 +203,10 @@ class command_runner::state {
             group.to() != target::where::all_primaries && (servers_.settings().cluster || choices_.to);
         client& nodes = servers_.get(c.limit);
         nodes.execute(topology_refresh());
-        const auto known = nodes.topology();
         std::string all;
-        const auto add = [&all](const node_info& node) { all += (all.empty() ? "" : ", ") + node.address.text(); };
-        for (const shard_info& shard : known->shards()) {
-            if (group.to() != target::where::all_replicas) add(shard.primary);
-            if (with_replicas) std::ranges::for_each(shard.replicas, add);
-        }
+        for (const endpoint& node : command_runner_detail::addresses_of(
+                 *nodes.topology(), group.to() != target::where::all_replicas, with_replicas))
+            all += (all.empty() ? "" : ", ") + node.text();
         return choices_.named && all == choices_.named->address.text() ? "" : all;
     }
 
@@ -199,15 +232,16 @@ class command_runner::state {
         return link.emplace(std::move(settings), address);
     }
 
-    result<value> run_at(const call& c, node_link& link) {
-        auto reply = link.run(c.timed());
+    result<value> run_at(const call& c, node_link& link, kept_connection* on = nullptr) {
+        auto reply = on != nullptr ? command_runner_detail::as_from_server(on->run(link.server(), c.words, c.timed()))
+                                   : link.run(c.timed());
         if (reply || is_error_reply(reply.error())) answered_by_ = link.address();
         return reply;
     }
 
     // A replica answers reads only after READONLY, which other servers may refuse.
     result<value> run_only_at(const call& c, const endpoint& address) {
-        auto reply = run_at(c, link_to(address));
+        auto reply = run_at(c, link_to(address), kept());
         if (reply || (reply.error().server_code() != "MOVED" && reply.error().server_code() != "REDIRECT"))
             return reply;
         auto read = run_at(c, link_to(address, true));
@@ -219,7 +253,11 @@ class command_runner::state {
         const bool names_node = tells_of_its_node(c) || (is_named && c.route() == key_route::any) ||
                                 (is_unknown && !has_keys(c.words, nodes, c.limit));
         watch_->take();
-        const auto reply = nodes.try_execute(c.timed());
+        // After a redirect, the named server is a replica. A session would not copy scripts and users to it.
+        const bool is_copied = may_be_copied_to_replicas(c.words[0]) && !same_word(c.words[0], "FUNCTION") &&
+                               kept() != nullptr && home() != nullptr && home_->was_left();
+        const auto reply =
+            kept() != nullptr && !is_copied ? kept()->run(nodes, c.words, c.timed()) : nodes.try_execute(c.timed());
         const auto made = watch_->take();
         answered_by_ = made.size() == 1 && !made.begin()->second ? std::optional{made.begin()->first} : std::nullopt;
         print(c, reply);
@@ -275,6 +313,11 @@ class command_runner::state {
                 throw;
             }
         }
+        return print_each(c, group, expected, std::move(replies));
+    }
+
+    int print_each(const call& c, const target& group, const roster& expected,
+                   std::vector<node_result<value>> replies) {
         deliveries made;
         for (const auto& [node, reply] : replies) {
             note_delivery(made, node, reply || c.has_shut_down(reply) ? nullptr : &reply.error());
@@ -290,6 +333,50 @@ class command_runner::state {
         const reach found = expected.compare(c.request.encoded().name(), made);
         if (has_several(group)) std::ranges::for_each(found.sentences, complain);
         return has_failed || found.is_misdirected ? 1 : 0;
+    }
+
+    int run_wait(const call& c) {
+        const bool has_node = choices_.to && !choices_.to->many();
+        client& server = has_node ? link_to(choices_.to->nodes().at(0)).server() : servers_.get(c.limit);
+        if (kept() != nullptr) return print(c, kept()->wait(server, c.timed()));
+        if (choices_.kept != nullptr) {
+            // With --node, writes would no longer run exactly once.
+            const bool is_once = servers_.settings().repeat == repeat_policy::exactly_once;
+            throw std::invalid_argument{
+                c.request.encoded().name() +
+                " cannot count for earlier writes here, since they do not share a connection: add confirmed_by to "
+                "the URL" +
+                (is_once ? "" : ", or start with --node HOST:PORT")};
+        }
+        if (has_node || (!choices_.to && !servers_.settings().cluster))
+            return print(c, server.new_session().try_execute(c.timed()));
+        return wait_at_each(c, server, choices_.to.value_or(on_all_primaries()));
+    }
+
+    int wait_at_each(const call& c, client& nodes, const target& group) {
+        const roster expected{nodes, servers_.settings(), group, c.limit};
+        nodes.execute(topology_refresh());
+        std::vector<node_result<value>> replies;
+        for (const endpoint& node :
+             command_runner_detail::addresses_of(*nodes.topology(), group.to() != target::where::all_replicas,
+                                                 group.to() != target::where::all_primaries))
+            replies.push_back({.node = node, .reply = value{}});
+        if (replies.empty()) throw exception{error{errc::unknown_node, "there is no node to send it to"}};
+        for_each_node("", replies.size(), [&](std::size_t i) {
+            node_link link{servers_.settings(), replies[i].node};
+            replies[i].reply = link.server().new_session().try_execute(c.timed());
+        });
+        if (choices_.to) return print_each(c, group, expected, std::move(replies));
+        deliveries made;
+        value lowest = replies.front().reply.value();
+        for (const auto& [node, reply] : replies) {
+            lowest = command_runner_detail::lower_counts(lowest, reply.value());
+            note_delivery(made, node, nullptr);
+        }
+        print(c, lowest);
+        const reach found = expected.compare(c.request.encoded().name(), made);
+        std::ranges::for_each(found.sentences, complain);
+        return found.is_misdirected ? 1 : 0;
     }
 
     int print(const call& c, const result<value>& reply) {
@@ -341,6 +428,10 @@ std::optional<endpoint> command_runner::answered_by() const {
 
 named_server* command_runner::home() {
     return state_->home();
+}
+
+kept_connection* command_runner::kept() {
+    return state_->kept();
 }
 
 void command_runner::tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "cli/connection/connect.hpp"
+#include "cli/connection/kept_connection.hpp"
 #include "cli/connection/named_server.hpp"
 #include "cli/output/show.hpp"
 
@@ -24,6 +25,7 @@ struct run_choices {
     /// Called with the question for the user before a destructive command reaches more than the named node; the command
     /// runs if it returns true. Without this function, commands run without confirmation.
     std::function<bool(const std::string&)> confirm{};
+    kept_connection* kept = nullptr;  ///< of a prompt, whose WAIT has to count for earlier commands
 };
 
 /// Keeps its connections between commands.
@@ -47,6 +49,8 @@ class command_runner {
     [[nodiscard]] any_client& servers();
     /// nullptr if none is named, or an option chooses the nodes. Requires that servers().named() was called.
     [[nodiscard]] named_server* home();
+    /// nullptr unless run_choices::kept can carry all writes. Requires the same as home().
+    [[nodiscard]] kept_connection* kept();
     /// Says on stderr if this is not the server that -h, -p or -s has named.
     void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node);
 

@@ -12,14 +12,18 @@ namespace valkeyxx::cli {
 
 /// The number of words of the command, including its name; if negative, their minimum. nullopt: the server has no such
 /// command. A server that refuses to tell is taken to accept anything. Throws `exception`.
-inline std::optional<std::int64_t> ask_arity(client& server, std::string_view name) {
+/// @param told  the reply to COMMAND INFO for it
+inline std::optional<std::int64_t> arity_in(const result<value>& told) {
     constexpr std::int64_t any = -1;
-    const auto told = server.try_execute(raw("COMMAND", "INFO", name));
     if (!told && (told.error().which() == errc::access_denied || told.error().server_code() == "ERR")) return any;
     const reply_view known = told.value();
     if (known.size() != 1) return any;
     if (known[0].is_null()) return std::nullopt;
     return known[0].size() > 1 ? known[0][1].as_integer().value_or(any) : any;
+}
+
+inline std::optional<std::int64_t> ask_arity(client& server, std::string_view name) {
+    return arity_in(server.try_execute(raw("COMMAND", "INFO", name)));
 }
 
 /// Why input is refused that begins with another word: in a table or a text, later lines could be commands.

@@ -91,7 +91,7 @@ std::optional<command<void>> pipe_run::next() {
     if (one && one->encoded().facts().route == key_route::any) {
         auto name = one->encoded().name();
         const auto words = parts_of(name, " ");
-        const auto group = words.empty() ? std::nullopt : implied_nodes(words);
+        const auto group = words.empty() || waits_for_replicas(name) ? std::nullopt : implied_nodes(words);
         const bool for_all = group && group->to() == target::where::all_nodes;
         if (group && name != "PING" && to_.settings().cluster && to_.home() != nullptr && to_.home()->name().is_exact) {
             notes_.insert(name + " is for all " + (for_all ? "nodes" : "primaries") + ", not only for " +

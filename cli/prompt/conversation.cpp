@@ -9,6 +9,7 @@
 
 #include "cli/connection/node_choice.hpp"
 #include "cli/connection/roster.hpp"
+#include "cli/observation/observation.hpp"
 #include "cli/prompt/listening.hpp"
 #include "cli/prompt/made_reply.hpp"
 #include "cli/prompt/setting_commands.hpp"
@@ -36,7 +37,9 @@ void require_offered(word_span words) {
     }
     const encoded_command request{words};
     const handling how = request.facts().how;
-    if ((how != handling::binds && how != handling::breaks) || same_word(words[0], "HELLO")) return;
+    if ((how != handling::binds && how != handling::breaks) || same_word(words[0], "HELLO") ||
+        waits_for_replicas(words[0]))
+        return;
     const std::string name = request.name();
     if (is_any_of(name, {"EXEC", "DISCARD"})) throw std::invalid_argument{"ERR " + name + " without MULTI"};
     if (name.ends_with("UNSUBSCRIBE")) throw std::invalid_argument{"there is no subscription: Ctrl-C ends all of them"};
@@ -68,7 +71,10 @@ config at_address(config settings, const endpoint& address) {
 }  // namespace
 
 conversation::conversation(config settings, run_choices choices)
-    : settings_{std::move(settings)}, at_start_{settings_}, choices_{std::move(choices)} {}
+    : settings_{std::move(settings)}, at_start_{settings_}, choices_{std::move(choices)} {
+    choices_.kept = kept_.get();
+    settings_.watcher = at_start_.watcher = both(settings_.watcher, kept_->watcher());
+}
 
 command_outcome conversation::run(word_span words) {
     outcome_ = {.stops_input = is_any_of(words[0], {"SELECT", "CONNECT", "MULTI", "AUTH", "HELLO"})};
@@ -96,11 +102,12 @@ void conversation::dispatch(word_span words) {
     const std::string_view name = words[0];
     if (same_word(name, "RESET")) {
         end_transaction();
+        kept_->drop();
         disconnect();
         settings_ = at_start_;
         print(status_reply("RESET"), words);
     } else if (same_word(name, is_in_transaction() ? "DISCARD" : "UNWATCH")) {
-        end_transaction();
+        end_transaction()->unwatch();
         print(status_reply("OK"), words);
     } else if (is_in_transaction()) {
         run_in_transaction(words);
@@ -134,8 +141,10 @@ void conversation::return_to_named(bool has_changed_primary) {
     if (!servers_ || servers_->has_several_nodes()) return;
     named_server* const home = servers_->runner().home();
     if (has_changed_primary || (home != nullptr && outcome_.node == home->name().address && home->was_left() &&
-                                home->ask_role() == standing::primary))
+                                home->ask_role() == standing::primary)) {
+        kept_->drop();
         disconnect();
+    }
 }
 
 void conversation::run_in_transaction(word_span words) {
@@ -199,8 +208,9 @@ void conversation::change_settings(word_span words) {
     config reachable = changed;
     reachable.seeds = trial.runner().servers().settings().seeds;
     auto next = std::make_shared<server_access>(std::move(reachable), choices_, std::vector<endpoint>{});
+    if (!is_any_of(words[0], {"READONLY", "READWRITE"})) kept_->apply(raw(words));
     disconnect();
-    servers_ = std::move(next);
+    use(std::move(next));
     settings_ = std::move(changed);
     print(reply, words);
 }
@@ -211,7 +221,8 @@ void conversation::change_server(word_span words) {
     const auto reply = node_link{settings_, address}.run(raw("PING"));
     // After any reply of the server, the user can go on there, for example with AUTH.
     if (!reply && reply.error() != errc::server_error) throw exception{reply.error()};
-    servers_.reset();
+    kept_->drop();
+    disconnect();
     known_nodes_.clear();
     settings_ = at_address(settings_, address);
     at_start_ = at_address(at_start_, address);
@@ -234,12 +245,20 @@ void conversation::skip_line() {
 }
 
 const std::shared_ptr<server_access>& conversation::servers() {
-    if (!servers_) servers_ = std::make_shared<server_access>(settings_, choices_, known_nodes_);
+    if (!servers_) use(std::make_shared<server_access>(settings_, choices_, known_nodes_));
     return servers_;
+}
+
+void conversation::use(std::shared_ptr<server_access> servers) {
+    servers_ = std::move(servers);
+    const config& used = servers_->runner().servers().settings();
+    const bool has_node = choices_.to && !choices_.to->many();
+    kept_->adopt(servers_, has_node ? settings_for_node(used, choices_.to->nodes().at(0)) : used);
 }
 
 void conversation::disconnect() {
     if (!servers_) return;
+    if (servers_->runner().kept() == nullptr) kept_->note_write(nullptr);  // any of its commands may have been one
     if (auto nodes = servers_->cluster_nodes(); !nodes.empty()) known_nodes_ = std::move(nodes);
     servers_.reset();
 }

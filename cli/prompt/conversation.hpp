@@ -49,6 +49,7 @@ class conversation {
     void change_server(word_span words);
     void require_no_watch(word_span words) const;
     std::unique_ptr<typed_transaction> end_transaction();
+    void use(std::shared_ptr<server_access> servers);
     void disconnect();
     void print(const value& reply, word_span words) const;
 
@@ -57,6 +58,7 @@ class conversation {
     run_choices choices_;
     std::shared_ptr<server_access> servers_;
     std::vector<endpoint> known_nodes_;
+    std::unique_ptr<kept_connection> kept_ = std::make_unique<kept_connection>();
     std::unique_ptr<typed_transaction> transaction_ = std::make_unique<typed_transaction>();
     command_outcome outcome_;  // of the running command
 };

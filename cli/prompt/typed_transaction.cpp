@@ -1,5 +1,6 @@
 #include "cli/prompt/typed_transaction.hpp"
 
+#include <array>
 #include <stdexcept>
 #include <utility>
 #include <vector>
@@ -14,13 +15,27 @@ namespace valkeyxx::cli::prompt {
 value typed_transaction::watch(const std::shared_ptr<server_access>& servers, word_span words) {
     const auto request = raw(words);
     check_slot(*servers, request.encoded().facts());
+    kept_connection* const kept = servers->runner().kept();
+    if (!session_ && kept != nullptr) {
+        value reply = kept->run(servers->routed(), words, request).value();
+        session_ = kept->current();
+        watching_ = servers;
+        watched_at_ = watching_->last_node().value_or(kept->node());
+        return reply;
+    }
     if (!session_) {
-        session_.emplace(servers->routed().new_session());
+        session_ = std::make_shared<session>(servers->routed().new_session());
         watching_ = servers;
     }
     value reply = session_->execute(request);
-    watched_at_ = watching_->last_node();
+    if (kept == nullptr) watched_at_ = watching_->last_node();
     return reply;
+}
+
+// Any other session forgets its keys when it ends.
+void typed_transaction::unwatch() {
+    kept_connection* const kept = session_ ? watching_->runner().kept() : nullptr;
+    if (kept != nullptr && !session_->try_execute(raw("UNWATCH"))) kept->drop();
 }
 
 void typed_transaction::queue(server_access& servers, word_span words) {
@@ -62,6 +77,13 @@ void typed_transaction::check_node(server_access& servers, word_span words) {
     stays_home_ = true;
 }
 
+kept_connection* typed_transaction::kept_in(server_access& servers) const {
+    named_server* const home = stays_home_ ? servers.runner().home() : nullptr;
+    kept_connection* const kept = servers.runner().kept();
+    return kept == nullptr || (home != nullptr && (home->was_left() || home->role() != standing::primary)) ? nullptr
+                                                                                                           : kept;
+}
+
 client& typed_transaction::client_in(server_access& servers) const {
     if (stays_home_) return servers.runner().home()->link().server();
     return has_keys_ || database_ ? servers.routed() : servers.named();
@@ -70,8 +92,13 @@ client& typed_transaction::client_in(server_access& servers) const {
 // A server reports these two mistakes at once, too.
 void typed_transaction::check_arity(server_access& servers, word_span words) {
     const std::string name{words[0]};
-    if (!arities_.contains(name))
-        arities_.emplace(name, ask_arity(has_keys_ ? servers.routed() : servers.named(), name));
+    if (!arities_.contains(name)) {
+        client& server = has_keys_ ? servers.routed() : servers.named();
+        kept_connection* const kept = servers.runner().kept();
+        const std::array<std::string_view, 3> asked{"COMMAND", "INFO", name};
+        arities_.emplace(name, kept != nullptr ? arity_in(kept->run(server, asked, raw("COMMAND", "INFO", name)))
+                                               : ask_arity(server, name));
+    }
     const auto arity = arities_.at(name);
     if (!arity) throw std::invalid_argument{"ERR unknown command '" + name + "'"};
     const auto count = std::ssize(words);
@@ -91,10 +118,22 @@ void typed_transaction::check_slot(server_access& servers, const command_facts& 
     if (has_slot) slot_ = facts.slot;
 }
 
+result<pipeline_result> typed_transaction::send(server_access& servers) {
+    if (!session_ && kept_in(servers) != nullptr) return kept_in(servers)->run(servers.routed(), queued_);
+    auto done = session_ ? session_->try_execute(queued_) : client_in(servers).try_execute(queued_);
+    if (kept_connection* const kept = servers.runner().kept(); kept != nullptr && done)
+        kept->note_write(session_.get());
+    if (!done && done.error() != errc::transaction_conflict) unwatch();
+    return done;
+}
+
 value typed_transaction::execute(server_access& servers) {
-    if (is_spoiled_) throw std::invalid_argument{"EXECABORT Transaction discarded because of previous errors."};
+    if (is_spoiled_) {
+        unwatch();
+        throw std::invalid_argument{"EXECABORT Transaction discarded because of previous errors."};
+    }
     if (database_) return execute_as_typed(servers);
-    const auto done = session_ ? session_->try_execute(queued_) : client_in(servers).try_execute(queued_);
+    const auto done = send(servers);
     if (!done && done.error() == errc::transaction_conflict) return {};
     if (!done && session_ && done.error() == errc::connection_lost && !done.error().may_have_run()) {
         throw std::invalid_argument{
@@ -112,10 +151,26 @@ value typed_transaction::execute(server_access& servers) {
 
 // The library's transactions have one database. A session never goes on after a lost connection.
 value typed_transaction::execute_as_typed(server_access& servers) {
-    session own = session_ ? std::move(*session_) : client_in(servers).new_session();
-    own.execute(raw("MULTI"));
-    for (const command<value>& one : typed_) own.execute(one);
-    return own.execute(raw("EXEC"));
+    kept_connection* const kept = servers.runner().kept();
+    try {
+        constexpr std::array<std::string_view, 1> multi{"MULTI"};
+        if (!session_ && kept_in(servers) != nullptr) {
+            static_cast<void>(kept->run(servers.routed(), multi, raw("MULTI")).value());
+            session_ = kept->current();
+        } else {
+            if (!session_) session_ = std::make_shared<session>(client_in(servers).new_session());
+            session_->execute(raw("MULTI"));
+        }
+        for (const command<value>& one : typed_) session_->execute(one);
+        value reply = session_->execute(raw("EXEC"));
+        if (kept != nullptr && !reply.view().is_null()) kept->note_write(session_.get());
+        session_.reset();  // before its client
+        return reply;
+    } catch (const exception&) {
+        if (kept != nullptr) kept->drop();  // it may still be within MULTI
+        session_.reset();
+        throw;
+    }
 }
 
 }  // namespace valkeyxx::cli::prompt

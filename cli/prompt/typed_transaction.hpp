@@ -26,6 +26,8 @@ class typed_transaction {
     [[nodiscard]] const std::shared_ptr<server_access>& watching() const { return watching_; }
 
     value watch(const std::shared_ptr<server_access>& servers, word_span words);
+    /// Call this if the transaction ends without execute().
+    void unwatch();
     void open() { is_open_ = true; }
     void queue(server_access& servers, word_span words);
     /// Makes EXEC fail.
@@ -38,13 +40,16 @@ class typed_transaction {
 
   private:
     value execute_as_typed(server_access& servers);
+    /// nullptr: the transaction needs another connection.
+    [[nodiscard]] kept_connection* kept_in(server_access& servers) const;
+    result<pipeline_result> send(server_access& servers);
     [[nodiscard]] client& client_in(server_access& servers) const;
     void check_node(server_access& servers, word_span words);
     void check_arity(server_access& servers, word_span words);
     void check_slot(server_access& servers, const command_facts& facts);
 
     std::shared_ptr<server_access> watching_;
-    std::optional<session> session_;  // of watching_
+    std::shared_ptr<session> session_;  // of watching_, or its kept_connection
     std::vector<command<value>> typed_;
     transaction queued_;  // the same without SELECT
     std::optional<int> database_;

@@ -376,8 +376,8 @@ class [[nodiscard]] command {
     /// reply. It has no defined order relative to them. Example: `get("video:7").apart()`
     ///
     /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument` if the
-    /// client is synchronous, and otherwise applies to the whole chunk. The reply is not stored in the cache. WAIT and
-    /// WAITAOF refuse it. See docs/commands.md#keep-a-large-transfer-from-delaying-other-calls.
+    /// client is synchronous, and otherwise applies to the whole chunk. The reply is not stored in the cache.
+    /// See docs/commands.md#keep-a-large-transfer-from-delaying-other-calls.
     [[nodiscard]] command apart() const& { return command{*this}.kept_apart(); }
     [[nodiscard]] command apart() && { return std::move(kept_apart()); }
 

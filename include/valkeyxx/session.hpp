@@ -26,7 +26,7 @@ class optimistic_course;
 }
 
 /// An exclusive connection to one node. Commands that change the state of their connection (WATCH, MULTI, SELECT,
-/// CLIENT TRACKING ...) can only run in a session.
+/// CLIENT TRACKING ...) or that count its writes (WAIT, WAITAOF) can only run in a session.
 ///
 /// The first command determines the node, as it would without a session; one that would run on several nodes runs on
 /// one of them. The session then stays on one of its connections (see config::max_exclusive_connections). Later

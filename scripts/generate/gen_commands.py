@@ -91,16 +91,15 @@ REPEAT = {
         SCRIPT|EXISTS SCRIPT|HELP SCRIPT|SHOW SLOWLOG|GET SLOWLOG|HELP SLOWLOG|LEN TIME XGROUP|HELP XINFO|HELP""",
 }
 
-# What a command does to the connection it is sent on. Commands flagged `blocking` have it to themselves while they wait,
-# but for WAIT and WAITAOF, which are about what was written on it before. What others on the same connection do not
-# notice, such as a name, binds nobody.
+# What a command does to the connection it is sent on. Commands flagged `blocking` have it to themselves while they wait.
+# WAIT and WAITAOF are about what was written on it before. What others on the same connection do not notice, such as a
+# name, binds nobody.
 BINDS = """
-    MULTI EXEC DISCARD WATCH UNWATCH SELECT AUTH HELLO RESET ASKING
+    MULTI EXEC DISCARD WATCH UNWATCH SELECT AUTH HELLO RESET ASKING WAIT WAITAOF
     CLIENT|TRACKING CLIENT|CACHING CLIENT|CAPA CLIENT|IMPORT-SOURCE""".split()
 BREAKS = """
     SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE MONITOR QUIT SYNC PSYNC REPLCONF
     CLIENT|REPLY CLUSTER|SYNCSLOTS SCRIPT|DEBUG""".split()
-SHARED = "WAIT WAITAOF".split()
 
 # The options with which a last_write_wins command stays one, and the index in the request at which options begin. Any
 # other word that is no number makes it "checked": NX and STORE, but also an option of a newer server.
@@ -332,7 +331,7 @@ class Command:
             return "binds"
         if self.key in BREAKS:
             return "breaks"
-        return "blocks" if "blocking" in self.flags and self.key not in SHARED else "ordinary"
+        return "blocks" if "blocking" in self.flags else "ordinary"
 
     def text(self):
         """The entry, in lines of at most 120 columns."""
@@ -478,7 +477,7 @@ def main():
     entries = sorted([Entry.of_command(c) for c in commands] + later, key=lambda e: e.id)
     names = {e.key for e in entries}
     listed = [n for text in REPEAT.values() for n in text.split()] + list(HARMLESS_OPTIONS) + WITHOUT_OPTIONS
-    for name in listed + BINDS + BREAKS + SHARED:
+    for name in listed + BINDS + BREAKS:
         if name not in names:
             raise Problem(f"{name} is listed in this generator, but the servers have no such command")
 

@@ -269,6 +269,16 @@ inline bool repeat_depends_on_arguments(const listed_command& command) noexcept 
     return command.harmless.from != 0 || command.id == command_id::xread;
 }
 
+/// WAIT and WAITAOF. They count for the writes of their connection, which only a session has to itself.
+inline bool counts_replicas(const listed_command& command) noexcept {
+    return command.id == command_id::wait || command.id == command_id::waitaof;
+}
+
+/// Why they are refused anywhere else.
+inline constexpr const char* wait_needs_session =
+    "it counts only the writes of its own connection: give the writes confirmed_by(), or, for WAITAOF, send it in a "
+    "session after making the writes there, in a transaction if they are many";
+
 /// The repeatability of one request, including its options.
 /// @param first  the position of args[0] in the request; 0 is the command's name
 repeatable repeat_class(const listed_command& command, std::span<const std::string_view> args,

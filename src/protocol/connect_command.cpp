@@ -17,6 +17,7 @@ std::string_view problem_of(const listed_command& info) noexcept {
         case handling::blocks:
             return "it may block";
         case handling::binds:
+            if (counts_replicas(info)) return wait_needs_session;
             // These describe the connection, and nothing that the client relies on.
             if (info.id == command_id::client_capa || info.id == command_id::client_import_source) return {};
             return "the client sets up protocol, user, database, tracking and transactions itself";

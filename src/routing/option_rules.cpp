@@ -127,8 +127,6 @@ const char* misfit_of(const detail::call_options& own, const command_facts& comm
         if (in.after_multi && command.info->id != command_id::exec)
             return "after MULTI it is only queued: use confirmed_by() on the EXEC";
     }
-    if (own.apart() && asks_for_replicas(command))
-        return "it counts the writes of the shared connection, so it cannot run apart(): use confirmed_by()";
     return in.at_replica ? misfit_at_replica(own, command) : nullptr;
 }
 

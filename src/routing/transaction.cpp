@@ -66,7 +66,8 @@ void transaction::append(const encoded_command& c) {
             throw exception{error{errc::invalid_argument, c.name() + ": " + why->text()}};
     }
     if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::refreshes) {
-        throw exception{error{errc::invalid_argument, c.name() + " cannot be part of a transaction"}};
+        const std::string advice = counts_replicas(*facts.info) ? std::string{": "} + wait_needs_session : "";
+        throw exception{error{errc::invalid_argument, c.name() + " cannot be part of a transaction" + advice}};
     }
     if (facts.how == handling::without_keys) {
         entries_.push_back({facts.info, false});

@@ -356,13 +356,12 @@ struct sort_options {
                                                                            const strings& patterns,
                                                                            sort_options options = {});
 
-/// Waits until this number of replicas have acknowledged all previous writes on the client's connection to the node, or
-/// until `timeout` has passed. 0: limited only by config::command_timeout. Returns how many replicas have acknowledged
-/// them. Fails after config::command_timeout in any case: to wait for longer, add within().
+/// Waits until this number of replicas have acknowledged all previous writes of its session, or until `timeout` has
+/// passed. 0: limited only by config::command_timeout. Returns how many replicas have acknowledged them. Fails after
+/// config::command_timeout in any case: to wait for longer, add within().
 ///
-/// Prefer command::confirmed_by(): WAIT delays the commands behind it, and fails with `connection_lost` if earlier
-/// writes went another way than its connection. In a cluster it goes to all primaries and returns the lowest count,
-/// unless a target names the shard: `execute(wait(1, 100ms), on_slot(key_slot(key)))`. Never repeated.
+/// Runs only in a `session`, and not as a part of a transaction. Elsewhere it fails with `invalid_argument`: use
+/// command::confirmed_by(). Never repeated.
 /// Source: https://valkey.io/commands/wait
 [[nodiscard]] command<std::int64_t> wait(std::int64_t replicas, std::chrono::milliseconds timeout);
 

@@ -9,7 +9,7 @@ namespace valkeyxx {
 
 enum class handling : std::uint8_t {
     ordinary,      ///< on the shared connection
-    binds,         ///< changes the state of its connection (WATCH, SELECT): only in a session
+    binds,         ///< changes or needs the state of its connection (WATCH, SELECT, WAIT): only in a session
     breaks,        ///< does not have exactly one reply (SUBSCRIBE, MONITOR): not allowed as a command
     names_slot,    ///< has a slot, but no key, so that no server redirects it (CLUSTER COUNTKEYSINSLOT)
     refreshes,     ///< is not sent, but waits for a refresh of the topology

@@ -8,17 +8,15 @@
 #include "client/exactly_once/once_calls.hpp"
 #include "client/fanout/replica_checks.hpp"
 #include "client/replication/confirmed_writes.hpp"
-#include "client/replication/write_tracker.hpp"
 
 namespace valkeyxx::clients {
 
 class feature_set {
   public:
-    explicit feature_set(engine& e) noexcept : cache{e}, commits{e}, writes{e}, gathered{e}, checks{e} {}
+    explicit feature_set(engine& e) noexcept : cache{e}, commits{e}, gathered{e}, checks{e} {}
 
     cache_front cache;
     confirmed_writes commits;
-    write_tracker writes;
     gathered_writes gathered;
     replica_checks checks;
     std::unique_ptr<once_calls> once;  ///< created by the first call of once_of()

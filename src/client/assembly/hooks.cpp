@@ -5,6 +5,7 @@
 #include "client/engine/engine.hpp"
 #include "client/exactly_once/once_choice.hpp"
 #include "client/fanout/fanout_choice.hpp"
+#include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
 
@@ -14,10 +15,6 @@ cache_front& cache_of(engine& e) noexcept {
 
 confirmed_writes& commits_of(engine& e) noexcept {
     return e.features().commits;
-}
-
-write_tracker& writes_of(engine& e) noexcept {
-    return e.features().writes;
 }
 
 gathered_writes& gathered_of(engine& e) noexcept {
@@ -51,7 +48,8 @@ bool prepare(engine& e, request& r) {
     const bool follows_gathered = gathered_of(e).precede(r.facts());
     if (!take_effect_once(e, r)) return false;
     if (follows_gathered && !r.order.shares_request) gathered_of(e).send();
-    return (r.route.substitute || r.is_part() || choose_nodes(e, r));
+    if (!r.route.substitute && !r.is_part()) choose_nodes(e, r);
+    return true;
 }
 
 bool prepared(engine& e, request& r) {
@@ -60,14 +58,11 @@ bool prepared(engine& e, request& r) {
         if (r.is_confirmed()) e.plain().note_confirmed_write();
         if (r.wants(demand::for_group) && r.has_caller()) commits_of(e).begin_write(r);  // of a pipeline
     }
-    writes_of(e).watch(r);
     return r.facts().how != handling::cached || !cache_of(e).waits_for_same(r);
 }
 
-// The write_tracker leaves out confirmed writes, so it must know whether this is one.
-void described(engine& e, request& r) noexcept {
+void described(request& r) noexcept {
     if (r.is_confirmed() && !routing::may_be_replicated(r.facts())) r.need_replicas(0);
-    writes_of(e).watch(r);
 }
 
 void split(engine& e, request& r) {
@@ -92,10 +87,6 @@ bool divert(engine& e, request& r, const routing::step& next) {
     return commits_of(e).divert(r, next);
 }
 
-void sent_again(engine& e, const request& r, routing::node_id from, const routing::step& next) {
-    writes_of(e).sent_again(r, from, next);
-}
-
 void keep_reply(engine& e, request& write, reply_view reply) noexcept {
     commits_of(e).replied(write, reply);
 }
@@ -109,10 +100,7 @@ error not_confirmed_in_time(engine& e, const request& write) {
 }
 
 void ended(engine& e, request& r, const error* why) noexcept {
-    if (r.at_end.take(on_end::tell_cache)) cache_of(e).ended(r, why);
-    // WAIT need not count for a write that has failed, since its caller expects nothing of it.
-    if (r.at_end.take(on_end::tell_write) && why == nullptr && r.where() == request::place::in_flight)
-        writes_of(e).written(r);
+    cache_of(e).ended(r, why);
 }
 
 bool has_waiting(engine& e) noexcept {
@@ -140,20 +128,8 @@ bool send_ahead(engine& e) noexcept {
     return true;
 }
 
-void making_connection(engine& e) {
-    writes_of(e).reserve(e.router().known_nodes());
-}
-
-void connection_ended(engine& e, const connection& shared) noexcept {
-    writes_of(e).ended(shared);
-}
-
 void topology_edited(engine& e, bool is_new) {
     if (e.cache() != nullptr) cache_of(e).topology_edited(is_new);
-}
-
-void slots_left(engine& e, routing::node_id node, const connection* shared) {
-    writes_of(e).slots_left(node, shared);
 }
 
 void topology_changed(engine& e) noexcept {
@@ -167,10 +143,6 @@ std::shared_ptr<feature_set> make_features(engine& e) {
 void layout_decided(engine& e) noexcept {
     commits_of(e).set_one_shard(e.one_shard());
     if (e.settings().cache.shared && !e.cache()->is_shared()) cache_of(e).warn_of_own_cache();
-}
-
-bool awaits_write(engine& e) noexcept {
-    return writes_of(e).awaits_write();
 }
 
 void close(engine& e, const error& why) noexcept {

@@ -405,7 +405,7 @@ void connection::refused(const error& why) {
 
 void connection::became_ready() {
     assert(state_ == state::dialling);
-    has_ignored_refusal_ = has_writes_ = false;
+    has_ignored_refusal_ = false;
     state_ = state::ready;
     timer_queue::remove(*this);
     record_.begin();

@@ -51,7 +51,6 @@
 #include "protocol/liveness.hpp"
 #include "protocol/multiplexer.hpp"
 #include "routing/apart/apart_rule.hpp"
-#include "routing/replication/replication.hpp"
 
 #include <valkeyxx/credentials.hpp>
 
@@ -124,9 +123,6 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::uint64_t untold_requests() const noexcept { return record_.untold_requests(); }
     /// Whether users' commands were written since the connection became ready, apart from those that were refused.
     [[nodiscard]] bool has_carried_commands() const noexcept { return ready() && record_.has_carried_commands(); }
-    /// Whether one of them may have been a write, since the last call of take_writes().
-    [[nodiscard]] bool has_carried_writes() const noexcept { return has_writes_; }
-    [[nodiscard]] bool take_writes() noexcept { return std::exchange(has_writes_, false); }
     /// The server has refused a user's command without running it.
     void count_refusal() noexcept { record_.count_without_effect(); }
     /// Whether there is room for the request, and no other request waits for it. False if the request exceeds the limit
@@ -179,10 +175,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
         mux_.add_in_room(&r, size, protocol::entry_kind::plain);
         limit_.enter(size);
-        if (!r.facts().info->has(command_flags::readonly)) {
-            has_writes_ = true;
-            last_plain_write_ = r.facts().info->id;
-        }
+        if (!r.facts().info->has(command_flags::readonly)) last_plain_write_ = r.facts().info->id;
         mark();
         return true;
     }
@@ -196,7 +189,6 @@ class connection final : public std::enable_shared_from_this<connection>,
         const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
-        has_writes_ = has_writes_ || sink.has_writes();
         if (sink.only_publishes()) last_plain_write_ = command_id::spublish;
         return added;
     }
@@ -564,8 +556,6 @@ class connection final : public std::enable_shared_from_this<connection>,
             r.position = out_.add_large(r);
         }
         r.move_to(request::place::in_flight);
-        if (!r.facts().info->has(command_flags::readonly) && !has_writes_) [[unlikely]]
-            has_writes_ = r.is_from_user() && routing::may_be_replicated(r.facts());
         mark();
         if (context_.report().wants_starts()) [[unlikely]]
             context_.report().sent(r, connector_.peer());
@@ -625,7 +615,6 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool spent_ = false;
     bool is_superseded_ = false;
     bool distrusts_writes_ = false;
-    bool has_writes_ = false;
     command_id last_plain_write_ = command_id::raw;
     purpose purpose_ = purpose::calls;
     bool has_ignored_refusal_ = false;  // of the last attempt, since it was old

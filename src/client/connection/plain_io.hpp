@@ -38,9 +38,6 @@ class plain_sink {
     [[gnu::always_inline]] void note(const command_facts& command) noexcept {
         common_flags_ &= static_cast<std::uint32_t>(command.info->flags);
     }
-    [[nodiscard]] bool has_writes() const noexcept {
-        return !has(static_cast<command_flags>(common_flags_), command_flags::readonly);
-    }
     [[nodiscard]] bool only_publishes() const noexcept {
         const auto common = static_cast<command_flags>(common_flags_);
         return has(common, command_flags::pubsub) && !has(common, command_flags::readonly);

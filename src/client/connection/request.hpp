@@ -80,8 +80,6 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     [[nodiscard]] virtual bool needs_topology() const noexcept { return true; }
     /// nullopt: any topology will do.
     [[nodiscard]] virtual std::optional<topology_need> needs() const noexcept { return std::nullopt; }
-    /// False: they must follow requests that a feature still holds. The engine asks again a moment later.
-    [[nodiscard]] virtual bool can_start() const noexcept { return true; }
     /// Starts them. Requires such a topology.
     virtual void start() = 0;
     /// Ends all of them that have no result.
@@ -108,14 +106,13 @@ enum class demand : std::uint8_t {
 
 /// What the engine has to do when a request ends; mostly nothing.
 enum class on_end : std::uint8_t {
-    leave_timers = 1,      ///< the engine checks its deadline
-    tell_observer = 2,     ///< the observer gets its end
-    tell_cache = 4,        ///< it has changed keys, or others may wait for it: see joined_reads
-    tell_order = 8,        ///< it has an order_entry
-    tell_write = 16,       ///< to the write_tracker
-    tell_node = 32,        ///< it is the probe of its node: see node_gate
-    tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads
-    tell_own_write = 128,  ///< later reads must see it: see replica_reads
+    leave_timers = 1,     ///< the engine checks its deadline
+    tell_observer = 2,    ///< the observer gets its end
+    tell_cache = 4,       ///< it has changed keys, or others may wait for it: see joined_reads
+    tell_order = 8,       ///< it has an order_entry
+    tell_node = 16,       ///< it is the probe of its node: see node_gate
+    tell_read = 32,       ///< replicas were allowed to answer it: see replica_reads
+    tell_own_write = 64,  ///< later reads must see it: see replica_reads
 };
 
 using routing::wait_reason;
@@ -356,8 +353,6 @@ class request : public timed,
     [[nodiscard, gnu::always_inline]] const routing::lease_terms& terms() const noexcept {
         return routing::terms_of(lease_reason_);
     }
-    /// Whether a connection is chosen for each attempt, and may be the shared one: see apart_calls::send().
-    [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
     /// False for a query that the client sends for itself.
     [[nodiscard]] bool is_from_user() const noexcept { return author_ != author::client; }
     /// Whether the client has chosen the command: such a query, or what a call of the user asks about a node.

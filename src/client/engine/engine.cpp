@@ -143,7 +143,7 @@ void engine::end_substitute(request& whole, const error* why) noexcept {
 void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.has(on_end::tell_order)) order_.ended(r);
     if (r.at_end.take(on_end::tell_node)) gate_.probe_ended(r, why);
-    if (r.at_end.has(on_end::tell_cache) || r.at_end.has(on_end::tell_write)) hooks::ended(*this, r, why);
+    if (r.at_end.take(on_end::tell_cache)) hooks::ended(*this, r, why);
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
     if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);

@@ -56,8 +56,7 @@ struct weak_engine {
 /// What can keep all requests of a client from being plain.
 enum class tracking : std::uint8_t {
     named_replica = 1,  ///< see routing::router::only_reader()
-    wait = 2,           ///< the client has sent WAIT: see write_tracker
-    apart = 4,          ///< each request has to pass apart_calls::send()
+    apart = 2,          ///< each request has to pass apart_calls::send()
 };
 
 class engine final : public connection_context {

@@ -24,7 +24,7 @@ namespace hooks {
 /// The request is ready to be routed. Also called for a wrapped one. False: a feature holds the request.
 [[nodiscard]] bool prepared(engine& e, request& r);
 /// A server has described a command that the table does not know, so the facts of the request have changed.
-void described(engine& e, request& r) noexcept;
+void described(request& r) noexcept;
 /// The request has no single slot in a cluster. A feature may give it a substitute.
 void split(engine& e, request& r);
 /// Takes the place of engine::submit() for a staged command with cached().
@@ -38,15 +38,13 @@ void plain_written(engine& e, const command_facts& command, std::string_view byt
 
 /// The request is about to be sent by a client that confirms writes. True: a feature has taken it.
 [[nodiscard]] bool divert(engine& e, request& r, const routing::step& next);
-/// The node `from` has not run the request, or its reply is lost. `next` is what happens to the request now.
-void sent_again(engine& e, const request& r, routing::node_id from, const routing::step& next);
 /// A confirmed write has a reply that is no error. A feature ends the request, now or later.
 void keep_reply(engine& e, request& write, reply_view reply) noexcept;
 /// A confirmed write is about to fail, and may have run. @param on  its connection, if that is still open
 void in_doubt(engine& e, request& write, connection* on) noexcept;
 /// Why a confirmed write that has its reply fails at its deadline.
 [[nodiscard]] error not_confirmed_in_time(engine& e, const request& write);
-/// A request with on_end::tell_cache or on_end::tell_write has ended. @param why  nullptr: it has a reply
+/// A request with on_end::tell_cache has ended. @param why  nullptr: it has a reply
 void ended(engine& e, request& r, const error* why) noexcept;
 
 // --- the end of a turn ---
@@ -64,15 +62,9 @@ void before_writing(engine& e) noexcept;
 
 // --- nodes ---
 
-/// Called before a connection for commands is created.
-void making_connection(engine& e);
-/// A shared connection that was ready is being closed.
-void connection_ended(engine& e, const connection& shared) noexcept;
 /// The router's topology has changed. No request has used it yet.
 /// @param is_new  the whole topology was replaced; false: a redirect or a failure has changed a part of it
 void topology_edited(engine& e, bool is_new);
-/// The node no longer serves some of its slots. @param shared  its connection; nullptr: it has none
-void slots_left(engine& e, routing::node_id node, const connection* shared);
 /// The engine has closed the connections that a new topology does not need.
 void topology_changed(engine& e) noexcept;
 
@@ -81,8 +73,6 @@ void topology_changed(engine& e) noexcept;
 [[nodiscard]] std::shared_ptr<feature_set> make_features(engine& e);
 /// The client has left layout::undecided. No request has started.
 void layout_decided(engine& e) noexcept;
-/// Whether a feature must see the next writes on shared connections, so that no request can be plain.
-[[nodiscard]] bool awaits_write(engine& e) noexcept;
 /// The client is closed, and its shared connections have ended. Features fail the requests that they hold.
 void close(engine& e, const error& why) noexcept;
 

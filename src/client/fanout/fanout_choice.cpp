@@ -8,7 +8,6 @@
 #include "client/fanout/copied_command.hpp"
 #include "client/fanout/scatter.hpp"
 #include "resp/request_words.hpp"
-#include "routing/replication/replication.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::clients {
@@ -96,10 +95,8 @@ void submit_to(engine& e, request& r, const target& to, bool each) noexcept try 
     e.no_memory(r, executed::no);
 }
 
-bool choose_nodes(engine& e, request& r) {
-    if (routing::asks_for_replicas(r.facts()) && r.session() == nullptr) {
-        r.substitute_by(std::make_unique<scatter>(e, r, routing::spread::primaries));
-    } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !e.one_shard()) {
+void choose_nodes(engine& e, request& r) {
+    if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !e.one_shard()) {
         r.substitute_by(std::make_unique<scatter>(e, r, on_slot(r.facts().slot), false));
     } else if (also_goes_to_replicas(e, r)) {
         if (routing::stops_script(r.facts())) {
@@ -108,7 +105,6 @@ bool choose_nodes(engine& e, request& r) {
             r.substitute_by(std::make_unique<copied_command>(e, r));
         }
     }
-    return true;
 }
 
 void split_by_keys(engine& e, request& r) {

@@ -12,9 +12,8 @@ namespace valkeyxx::clients {
 /// @param each  the owner wants the reply of each node
 void submit_to(engine& e, request& r, const target& to, bool each) noexcept;
 
-/// For WAIT, for a command that names a slot, and for scripts and users outside a cluster. False: the request has
-/// failed.
-[[nodiscard]] bool choose_nodes(engine& e, request& r);
+/// For a command that names a slot, and for scripts and users outside a cluster.
+void choose_nodes(engine& e, request& r);
 
 /// For a request that has no single slot in a cluster.
 void split_by_keys(engine& e, request& r);

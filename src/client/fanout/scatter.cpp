@@ -7,12 +7,9 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/fanout/copied_command.hpp"
-#include "client/replication/confirmed_writes.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
 #include "routing/option_rules.hpp"
-#include "routing/replication/replication.hpp"
-#include "routing/retry/redirect.hpp"
 #include "topology/age.hpp"
 
 namespace valkeyxx::clients {
@@ -143,7 +140,7 @@ bool scatter::is_needless(const destination& to, const error& why) const noexcep
     const routing::router& router = engine_.router();
     if (to.may_run_script) return true;
     if (to.is_new_replica) return why.server_code() == "LOADING" || why == errc::cannot_connect;
-    if (!is_for_all_shards_ || each_ || wait_) return false;
+    if (!is_for_all_shards_ || each_) return false;
     if (!to.follows_primary) return why.server_code() == "READONLY";
     // The node that has its keys now needs a part in its own name: a former primary may have answered without them.
     const auto has_part = [&](routing::node_id primary) {
@@ -187,7 +184,7 @@ void scatter::take_apart() {
     // There may be thousands of parts. If they run apart, those for one node share a connection.
     const routing::lease_reason why = engine_.apart().reason_for(split_.fragments, whole_.own().apart());
     if (why == routing::lease_reason::none) return;
-    call_leases& leases = leases_.emplace_back(engine_, why);
+    call_leases& leases = leases_.emplace(engine_, why);
     for (part& p : parts()) p.run_on(leases);
 }
 
@@ -254,8 +251,7 @@ void scatter::aim_at_nodes() {
 
 // No server corrects a choice of nodes that an outdated topology has made.
 std::optional<topology_need> scatter::needs() const noexcept {
-    // WAIT concerns only nodes that the client has used.
-    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_) || !needs_topology()) return std::nullopt;
+    if (how_ == routing::spread::slots || !needs_topology()) return std::nullopt;
     // Outside a cluster, the sentinels must not delay what the primary can answer.
     if (how_ == routing::spread::running && engine_.one_shard()) return std::nullopt;
     // The caller of `each` sees which nodes have answered. A service goes on without its sentinels. A node
@@ -283,66 +279,6 @@ std::optional<topology_need> scatter::needs() const noexcept {
     }
 }
 
-// Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
-void scatter::begin_wait() {
-    const auto others = writes_of(engine_).begin_wait(engine_.nodes().all());
-    wait_ = writes_of(engine_).now();
-    if (each_ || destinations_.empty()) return;
-    for (const routing::node_id node : others) {
-        if (std::ranges::find(destinations_, node, &destination::node) != destinations_.end()) continue;
-        destinations_.push_back({.at = engine_.router().at(node), .node = node});
-    }
-    add_waits_apart();
-}
-
-// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart, in a session
-// or as a blocking command, or were confirmed.
-void scatter::add_waits_apart() {
-    std::vector<routing::node_id> nodes;
-    std::vector<routing::node_id> covered;
-    std::vector<std::shared_ptr<connection>> all;
-    for (const destination& to : destinations_) {
-        const routing::node_id node = to.node;
-        if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
-        nodes.push_back(node);
-        if (!writes_of(engine_).connections_apart(node, all)) return;
-        if (writes_of(engine_).exclusive_connections(node, all)) covered.push_back(node);
-        const commit_group* const group = commits_of(engine_).group_of(node);
-        if (group == nullptr) continue;
-        for (const auto& link : group->links()) {
-            const auto on = link->on()->shared_from_this();
-            if (on->ready() && !link->is_lost() && std::ranges::find(all, on) == all.end()) all.push_back(on);
-        }
-    }
-    for (const auto& on : all) {
-        const routing::node_id node = on->node();
-        call_leases& leases = leases_.emplace_back(engine_, routing::lease_reason::apart);
-        destinations_.push_back({.at = on->at(),
-                                 .node = node,
-                                 .counts_on = connection_mark{*on},
-                                 .leases = &leases,
-                                 .lease = &leases.lease_for(node, false)});
-    }
-    wait_->asks_apart = true;
-    wait_->asks_exclusive = std::move(covered);
-}
-
-std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
-    const destination& to = destinations_[p.index()];
-    const write_tracker& writes = writes_of(engine_);
-    auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
-    // The writes that wait for a failover are those of other threads.
-    const bool passes = engine_.is_synchronous() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
-    if (!has_reply && !passes && engine_.nodes().has_waiting_for(to.node))
-        why = routing::error_for(routing::wait_ledger::doubt::retried);
-    if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
-    if (!why && has_reply && to.leases != nullptr && !to.counts_on.is(*p.wire.on)) {
-        why = base::brief_error(errc::connection_lost, "the exclusive connection of a write has ended");
-    }
-    if (!why) return std::nullopt;
-    return engine_.with_circumstances(p, *why, executed::no);
-}
-
 // If the replies are to be combined, no node may get a command that is refused for another one.
 std::optional<error> scatter::objection_to_nodes() const {
     const auto is_replica = [this](const destination& to) {
@@ -352,11 +288,6 @@ std::optional<error> scatter::objection_to_nodes() const {
     return routing::objection_to(
         whole_.own(), facts_,
         {.way = routing::call_way::nodes, .at_replica = std::ranges::any_of(destinations_, is_replica)});
-}
-
-// WAIT has to follow the confirmed writes on their connections.
-bool scatter::can_start() const noexcept {
-    return !routing::asks_for_replicas(facts_) || !commits_of(engine_).has_queued_before(whole_);
 }
 
 void scatter::start() {
@@ -369,7 +300,6 @@ void scatter::start() {
             whole_.move_to(request::place::nowhere);
             return engine_.fail(whole_, *why, executed::no);
         }
-        if (routing::asks_for_replicas(facts_)) begin_wait();
         start_at_nodes();
     }
     one_done();
@@ -388,10 +318,6 @@ void scatter::aim(part& p, const destination& to) noexcept {
     } else {
         p.pin(to.node, to.reading);
     }
-    if (to.leases != nullptr) {
-        p.run_on(*to.leases);
-        engine_.exclusive().lend(*to.counts_on.open(), *to.lease);
-    }
 }
 
 void scatter::start_at_nodes() {
@@ -409,8 +335,6 @@ void scatter::start_at_nodes() {
     for (part& p : parts()) {
         if (const destination& to = destinations_[p.index()]; to.node == routing::no_node) {
             p.on_error(not_a_member(to.at));
-        } else if (auto why = wait_ ? objection_to_wait(p, false) : std::nullopt) {
-            p.on_error(*std::move(why));
         } else {
             engine_.submit(p);
         }
@@ -441,10 +365,6 @@ bool scatter::unnoticed() const noexcept {
 }
 
 void scatter::replied(part& p, reply_view reply) noexcept {
-    if (wait_) {
-        if (auto why = objection_to_wait(p, true)) return failed(p, *std::move(why));
-        writes_of(engine_).reported(p.answered_by());
-    }
     if (how_ == routing::spread::running) found_script();
     if (each_) {
         whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
@@ -465,7 +385,6 @@ void scatter::failed(part& p, error why) noexcept {
             report_left_out(engine_, facts_, to.node, why);
         return one_done();
     }
-    if (wait_ && to.node != routing::no_node) writes_of(engine_).reported(to.node);
     const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
     const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : to.at;
     try {
@@ -473,11 +392,9 @@ void scatter::failed(part& p, error why) noexcept {
             why = why.with(why.command(), where.text(), why.attempts(), why.executed());
         }
         errors_.push_back(why);
-        // The node may have left. A part for one node is not retried, so nothing else starts a refresh. Nor does WAIT
-        // get a redirect from a node that has become a replica.
+        // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
         const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
-        if ((unreachable && p.route.pinned != routing::no_node) || routing::is_wait_at_replica(why))
-            engine_.topology().want(routing::no_node);
+        if (unreachable && p.route.pinned != routing::no_node) engine_.topology().want(routing::no_node);
     } catch (const std::bad_alloc&) {
         no_memory_ = true;
     }
@@ -514,7 +431,7 @@ void scatter::finish() noexcept {
             why = base::no_memory(executed::unknown);
         }
     }
-    for (call_leases& leases : leases_) leases.give_back();
+    if (leases_) leases_->give_back();
     engine_.end_substitute(whole_, why ? &*why : nullptr);
     if (why) {
         whole_.on_error(*std::move(why));

@@ -2,18 +2,15 @@
 #pragma once
 
 #include <cstddef>
-#include <list>
 #include <memory>
 #include <new>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "client/connection/connection_mark.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/requests/child_request.hpp"
 #include "client/fanout/open_parts.hpp"
-#include "client/replication/write_tracker.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
 
@@ -31,7 +28,6 @@ class scatter final : public substitute, private child_request::parent {
 
     [[nodiscard]] bool needs_topology() const noexcept override { return busy_seed() == routing::no_node; }
     [[nodiscard]] std::optional<topology_need> needs() const noexcept override;
-    [[nodiscard]] bool can_start() const noexcept override;
     void start() override;
     void give_up(giving_up why) noexcept override;
     void postpone(io::time_point deadline) noexcept override;
@@ -50,10 +46,6 @@ class scatter final : public substitute, private child_request::parent {
         bool is_new_replica = false;               // see topology::left_out_nodes
         bool may_run_script = false;               // a replica that gets SCRIPT KILL, and may fail
         io::time_point sent_at{};                  // to such a replica
-        // For a WAIT that has to run on an exclusive connection:
-        connection_mark counts_on = {};
-        call_leases* leases = nullptr;
-        connection_lease* lease = nullptr;
     };
 
     void make_parts(std::size_t count);
@@ -81,9 +73,6 @@ class scatter final : public substitute, private child_request::parent {
     void aim_at_reader();
     void pin_to(routing::node_id node);
     void take_apart();
-    void begin_wait();
-    void add_waits_apart();
-    [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
     void replied(part& p, reply_view reply) noexcept override;
     void failed(part& p, error why) noexcept override;
     [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
@@ -110,8 +99,7 @@ class scatter final : public substitute, private child_request::parent {
     bool each_ = false;
     bool is_for_all_shards_ = false;
     io::time_point called_ = io::clock::now();
-    std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
-    std::list<call_leases> leases_;              // for parts that do not use the shared connections
+    std::optional<call_leases> leases_;  // for parts that do not use the shared connections
     // One of these two has an element for each part.
     routing::split_command split_;
     std::vector<destination> destinations_;

@@ -7,7 +7,6 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/replication/write_tracker.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -58,12 +57,6 @@ void commit_group::give_up(engine& e, request& r, giving_up why) {
     remove(r);
     r.waited.reason = wait_reason::earlier;
     end_unsent(e, r, why);
-}
-
-bool commit_group::has_queued_before(const request& r) const noexcept {
-    if (current_ != nullptr && current_->on()->has_unwritten()) return true;
-    return std::ranges::any_of(queue_,
-                               [&r](const entry& e) { return e.who != nullptr && e.who->number() < r.number(); });
 }
 
 // The end of one request may end others, and move them in the queue.
@@ -262,7 +255,6 @@ void commit_group::give_back_idle() noexcept {
         spare_.push_back(std::move(links_[i]));
         links_.erase(links_.begin() + static_cast<std::ptrdiff_t>(i));
         if (engine_.closed()) continue;
-        if (lease.on->take_writes()) writes_of(engine_).carried_by(*lease.on);
         engine_.exclusive().give_back(lease);
     }
 }

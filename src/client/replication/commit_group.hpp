@@ -34,8 +34,6 @@ class commit_group final : public side_channel, private request_holder {
     /// Requests before this turn have their replies, or have left.
     [[nodiscard]] std::uint64_t first_open() const noexcept;
     [[nodiscard]] bool has_unanswered() const noexcept override { return queued_ != 0 || !has_all_replies(); }
-    /// Whether a request that has started before this one has not been sent, or any waits for a new connection.
-    [[nodiscard]] bool has_queued_before(const request& r) const noexcept;
 
     /// Whether step() would do something.
     [[nodiscard]] bool can_step() const noexcept;

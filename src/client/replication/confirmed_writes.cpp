@@ -8,7 +8,6 @@
 #include "base/brief_error.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
-#include "client/replication/write_tracker.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 
@@ -46,15 +45,11 @@ bool confirmed_writes::is_before(const command_facts& command, routing::node_id 
            entered_.has_since(routing::keys_behind(command, true), group->first_open());
 }
 
-bool confirmed_writes::has_queued_before(const request& r) const noexcept {
-    return std::ranges::any_of(active_, [&r](const commit_group* group) { return group->has_queued_before(r); });
-}
-
-// An unconfirmed write must be known, so that no earlier write is repeated after it, and so that WAIT counts for it.
+// An unconfirmed write must be known, so that no earlier write is repeated after it.
 bool confirmed_writes::needs_tracking(const command_facts& command) const noexcept {
     if (command.info->has(command_flags::readonly))
         return is_active_ && is_before(command, engine_.router().primary(command.slot));
-    return engine_.settings().confirmed_by != 0 || is_active_ || writes_of(engine_).has_writes_apart();
+    return engine_.settings().confirmed_by != 0 || is_active_;
 }
 
 // After the user's MULTI, commands are only queued. Their EXEC is confirmed.
@@ -122,7 +117,6 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
         entered_.note(r.is_confirmed() ? routing::keys_behind(r.facts(), true) : routing::keys_reached_by(r.facts()),
                       turns_);
     }
-    if (r.is_confirmed()) r.at_end.remove(on_end::tell_write);  // the group reports its connections instead
     activate(s.node);
     is_active_ = true;
     has_enough_ = has_enough_ || group.queued() == enough_to_send;
@@ -219,7 +213,6 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     // The rest of the engine goes on as if the write had ended.
     write.waited.has_run = true;
     if (write.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(write, nullptr);
-    if (write.at_end.take(on_end::tell_write)) writes_of(engine_).written(write);
     engine_.order().awaits_replicas(write);
     wait_on(on).keep(write, reply, effect == wrapped_command::effect::replicated);
 } catch (const std::bad_alloc&) {

@@ -32,8 +32,6 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     [[nodiscard]] commit_group* group_of(routing::node_id node) const noexcept {
         return node < groups_.size() && groups_[node] && !groups_[node]->is_idle() ? groups_[node].get() : nullptr;
     }
-    /// Whether a request that has started before this one still waits in a group.
-    [[nodiscard]] bool has_queued_before(const request& r) const noexcept;
 
     /// Sets how many replicas must confirm the request.
     void choose_replicas(request& r);

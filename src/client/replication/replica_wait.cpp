@@ -170,11 +170,9 @@ io::clock::duration replica_wait::slice(io::time_point now) const noexcept {
     if (rounds_ == 0) return std::min<io::clock::duration>(settings.suspect_after, first_deadline_ - now) / 2;
     io::time_point last = now;
     for (const kept& k : kept_) last = k.write != nullptr ? std::max(last, k.deadline()) : last;
-    io::clock::duration most = io::clock::duration{settings.command_timeout} / 2;  // the user's WAIT may follow it
+    io::clock::duration most = io::clock::duration{settings.command_timeout} / 2;  // a session may go on behind it
     if (settings.blocking_check_interval != 0ms)
         most = std::min<io::clock::duration>(most, settings.blocking_check_interval);
-    // Behind the user's WAIT it begins at an unknown time, so the check for silence cannot allow for it.
-    if (on_->backlog() != 0) most = std::min(most, io::clock::duration{settings.suspect_after} / 2);
     return doubts_.wanted_on(name_) != 0 ? most : std::min(most, last - now);
 }
 

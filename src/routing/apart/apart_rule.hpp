@@ -17,7 +17,7 @@ namespace valkeyxx::routing {
 /// A request or reply of at least so many bytes is a large transfer.
 inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
 
-/// Whether the command is known to mean the same on any connection. WAIT and CLIENT ID do not.
+/// Whether the command is known to mean the same on any connection. CLIENT ID does not.
 [[nodiscard]] bool is_same_on_any_connection(const command_facts& command) noexcept;
 /// Whether it is such a command, and may have an effect. This includes PUBLISH, and commands that the client does not
 /// know.
@@ -45,11 +45,11 @@ struct call_traits {
 };
 
 /// The result is `none`, `apart` or `past_transfer`. The last applies only at nodes where passes_transfer() holds.
-/// @param uses_wait  the client has sent WAIT, which only counts for writes on the shared connection
-[[nodiscard]] constexpr lease_reason way_of(const call_traits& call, bool uses_wait) noexcept {
+/// @param confirms  the client confirms its writes, which keep their order only with the shared connection
+[[nodiscard]] constexpr lease_reason way_of(const call_traits& call, bool confirms) noexcept {
     if (call.behind_given_up) return lease_reason::none;
     if (call.asked) return lease_reason::apart;
-    return call.any_connection && !(call.has_effect && uses_wait) ? lease_reason::past_transfer : lease_reason::none;
+    return call.any_connection && !(call.has_effect && confirms) ? lease_reason::past_transfer : lease_reason::none;
 }
 
 /// What a call finds at one node.

@@ -33,7 +33,7 @@ struct lease_terms {
     /// It always gets an exclusive connection, and keeps no order with other requests.
     bool stands_alone = false;
     /// An exclusive connection gives it the guarantees of the shared one. The connection stays open after a write was
-    /// given up, the user's WAIT is also sent there, and it is closed when its node is no longer the primary.
+    /// given up, and it is closed when its node is no longer the primary.
     bool like_shared = false;
 };
 

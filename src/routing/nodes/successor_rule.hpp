@@ -10,7 +10,7 @@ namespace valkeyxx::routing {
 [[nodiscard]] inline bool waits_for_successor(const command_facts& command, bool is_pinned) noexcept {
     if (may_be_replicated(command) || publishes_anywhere(command)) return true;
     const bool reads = command.info->has(command_flags::readonly) || command.info->repeat == repeatable::read_only;
-    return !is_pinned && !reads && !asks_for_replicas(command) && !stops_script(command);
+    return !is_pinned && !reads && !stops_script(command);
 }
 
 }  // namespace valkeyxx::routing

@@ -1,4 +1,4 @@
-// Which commands replicas get, and which commands ask about that.
+// Which commands replicas get.
 #pragma once
 
 #include "command_core/table.hpp"
@@ -33,11 +33,6 @@ inline bool is_replicated_each_time(const command_facts& command) noexcept {
 inline bool publishes_anywhere(const command_facts& command) noexcept {
     return command.info->id == command_id::publish || command.info->id == command_id::spublish ||
            (command.route == key_route::any && is_replicated(command) && !command.info->has(command_flags::write));
-}
-
-/// WAIT and WAITAOF.
-inline bool asks_for_replicas(const command_facts& command) noexcept {
-    return command.info->id == command_id::wait || command.info->id == command_id::waitaof;
 }
 
 }  // namespace valkeyxx::routing

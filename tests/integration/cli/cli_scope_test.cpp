@@ -280,7 +280,10 @@ TEST(cli_scope, a_script_for_a_single_server_goes_on_after_it_has_set_a_password
     for (const char* mode : {"prompt", "pipe"}) {
         valkey_server server;
         server.wait();
-        EXPECT_EQ(feed(server, mode, "CONFIG SET requirepass x\nSET a 1\nFLUSHALL\nINFO\n").exit_code, 0) << mode;
+        EXPECT_EQ(
+            feed(server, mode, "CONFIG SET requirepass x\nSET a 1\nFLUSHALL\nINFO\nMULTI\nSET a 2\nEXEC\n").exit_code,
+            0)
+            << mode;
     }
 }
 

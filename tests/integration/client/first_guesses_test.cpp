@@ -193,7 +193,7 @@ TEST_F(guesses, use_names_of_the_system) {
     c.execute(set(key, 1));
     c.execute(rename(key, "{k}2"));
     EXPECT_EQ(c.execute(unlink("{k}2", "{k}3")), 1);
-    EXPECT_EQ(c.execute(wait(0, 1ms)), 0);
+    EXPECT_EQ(c.new_session().execute(wait(0, 1ms)), 0);
     const auto now = c.execute(time());
     EXPECT_TRUE(now <= c.execute(time()));
 }

@@ -407,9 +407,7 @@ TEST(scan_of_moving_cluster, misses_nothing_that_was_there_throughout) {
     cluster client{settings};
     const auto wanted = fill(client, wanted_keys());
     ASSERT_GT(wanted.size(), 1000U);
-    for (const node_info& primary : client.primaries()) {
-        EXPECT_EQ(client.execute(wait(1, stretched(20s)), on(primary.address)), 1);
-    }
+    nodes.wait_replicated();
 
     std::atomic<bool> stop{false};
     std::atomic<int> moved{0};

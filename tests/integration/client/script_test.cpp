@@ -166,8 +166,7 @@ TEST_P(scripts, that_only_read_may_be_run_by_replicas) {
     SKIP_WITHOUT("EVAL_RO");
     {
         cluster c{settings};
-        c.execute(set("k", "here"));
-        EXPECT_EQ(c.execute(wait(1, std::chrono::seconds{5}), on_slot(key_slot("k"))), 1);
+        c.execute(set("k", "here").confirmed_by(1));
     }
     settings.reads = read_from::prefer_replica;
     cluster c{settings};

@@ -234,9 +234,7 @@ TEST_P(cluster_fanout, replicas_are_told_to_be_read_only_and_back) {
 TEST_P(cluster_fanout, replicas_are_scanned_one_by_one_as_primaries_are) {
     auto all = fill();
     for (const char* key : {"set:1", "set:2", "set:3"}) client.waiting.execute(sadd(key, {"member"}));
-    for (const node_info& primary : client.waiting.primaries()) {
-        EXPECT_EQ(client.waiting.execute(wait(1, stretched(2000ms)), on(primary.address)), 1);
-    }
+    nodes().wait_replicated();
     // All keys of the nodes together; no two nodes may have the same.
     const auto scanned = [&](const std::vector<node_info>& where, const scan_options& how) {
         std::set<std::string> found;

@@ -247,11 +247,7 @@ TEST_P(cluster_pipeline, reads_again_when_its_connections_were_closed) {
 TEST_P(cluster_pipeline, reads_from_replicas_if_it_may) {
     {
         cluster c{settings};
-        for (int i = 0; i < 30; ++i) c.execute(set("r" + std::to_string(i), std::to_string(i)));
-        for (int shard = 0; shard < 3; ++shard) {
-            const auto key = key_served_by(nodes(), nodes().primary(shard), "r");
-            c.execute(wait(1, stretched(5s)), on_slot(key_slot(key)));
-        }
+        for (int i = 0; i < 30; ++i) c.execute(set("r" + std::to_string(i), std::to_string(i)).confirmed_by(1));
     }
     settings.reads = read_from::prefer_replica;
     cluster c{settings};

@@ -300,31 +300,6 @@ TEST_F(group_commit, counts_for_the_limit_of_its_shard) {
     for (auto& each : waiting) EXPECT_TRUE(each.get());
 }
 
-TEST_F(group_commit, lets_the_users_wait_count_for_its_writes) {
-    cluster c{settings};
-    pipeline batch;
-    batch.add(incr(key).within(2 * brief));
-    const auto counted = batch.add(commands::wait(1, brief), on_slot(key_slot(key)));
-    EXPECT_EQ(c.execute(batch)[counted].value(), 1);
-    const paused_node behind{home_replica};
-    EXPECT_EQ(c.execute(batch)[counted].value(), 0);
-}
-
-TEST_F(group_commit, leaves_wait_alone_after_the_end_of_a_connection_that_has_only_read) {
-    settings.confirmed_by = 0;
-    cluster c{settings};
-    pipeline reads;
-    reads.add(get(key));
-    for (int i = 0; i < 2; ++i) {
-        static_cast<void>(c.execute(reads));
-        c.execute(get(key));
-    }
-    cut_clients(home);
-    c.execute(get(key));
-    c.execute(set(key, "1"));
-    EXPECT_EQ(c.execute(commands::wait(1, stretched(5s)), on_slot(key_slot(key))), 1);
-}
-
 TEST(group_commit_without_blocking_checks, leaves_a_connection_that_dies_during_its_wait) {
     valkey_cluster nodes{{.shards = 1, .replicas = 1, .node_timeout = 60s, .proxies = true}};
     nodes.wait();

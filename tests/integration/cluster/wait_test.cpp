@@ -1,20 +1,22 @@
-// WAIT and WAITAOF return a true count or an error. A paused replica has no new write, but still counts as connected.
+// WAIT and WAITAOF run only in a session. A paused replica has no new write, but still counts as connected.
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <cstdint>
-#include <future>
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/replication_world.hpp"
 #include "support/features.hpp"
-#include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/command_stream.hpp>
+#include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::wait_test {
 namespace {
@@ -22,186 +24,161 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 
-struct waiting_for_replicas : replication_test {
-    result<std::int64_t> briefly(cluster& c) const { return c.try_execute(wait(1, 50ms), on_slot(key_slot(key))); }
-    result<std::int64_t> patiently(cluster& c) const {
-        return c.try_execute(wait(1, stretched(4s)), on_slot(key_slot(key)));
+void expect_refusal(const error& why) {
+    EXPECT_EQ(why, errc::invalid_argument) << why.message();
+    EXPECT_FALSE(why.may_have_run());
+    for (const char* remedy : {"confirmed_by()", "WAITAOF", "session", "transaction"})
+        EXPECT_NE(why.text().find(remedy), std::string::npos) << why.message();
+}
+
+template <class T>
+void expect_refusal(const result<T>& outcome) {
+    ASSERT_FALSE(outcome);
+    expect_refusal(outcome.error());
+}
+
+template <class Call>
+void expect_thrown_refusal(Call call) {
+    try {
+        call();
+        ADD_FAILURE() << "nothing was thrown";
+    } catch (const exception& refused) {
+        expect_refusal(refused.error());
     }
+}
+
+struct wait_outside_a_session : replication_test {
+    void SetUp() override {
+        for (const valkey_server* node : {&home, &other}) node->admin()({"CONFIG", "RESETSTAT"});
+    }
+    void TearDown() override {
+        for (const valkey_server* node : {&home, &other})
+            EXPECT_EQ(node->admin()({"INFO", "commandstats"}).find("cmdstat_wait"), std::string::npos);
+    }
+
+    const std::vector<command<value>> spellings{raw("WAIT", 0, 1),
+                                                raw("wait", 0, 1),
+                                                raw("WaitAof", 0, 0, 1),
+                                                raw("WAIT"),
+                                                raw("WAIT", 0, 1).apart(),
+                                                raw("WAIT", 0, 1).repeatable(),
+                                                raw("WAIT", 0, 1).within(1s),
+                                                raw("WAIT", 0, 1).exactly_once(),
+                                                raw("WAIT", 0, 1).exactly_once("name", 1h)};
 };
 
-TEST_F(waiting_for_replicas, fails_after_a_reconnect_until_the_client_has_written_again) {
+TEST_F(wait_outside_a_session, is_refused_alone_and_with_each_target) {
     cluster c{settings};
-    for (int round = 0; round < 2; ++round) {  // the client counts writes exactly only after its first WAIT
-        {
-            const paused_node behind{home_replica};
-            c.execute(set(key, "1"));
-            cut_clients(home);
-            c.execute(get(key));
-            EXPECT_EQ(briefly(c).error(), errc::connection_lost);
-            EXPECT_EQ(briefly(c).error(), errc::connection_lost);
-            if (server_has("WAITAOF")) {
-                EXPECT_EQ(c.try_execute(waitaof(0, 1, 50ms), on_slot(key_slot(key))).error(), errc::connection_lost);
-            }
+    expect_refusal(c.try_execute(wait(0, 1ms)));
+    expect_refusal(c.try_execute(waitaof(0, 0, 1ms)));
+    for (const auto& one : spellings) {
+        expect_refusal(c.try_execute(one));
+        for (const target& to :
+             {on_slot(key_slot(key)), on({home.host(), home.port()}), on_primary(), on_all_primaries()}) {
+            expect_refusal(c.try_execute(one, to));
+            expect_thrown_refusal([&] { static_cast<void>(c.execute_each(one, to)); });
         }
-        c.execute(set(key, "2"));
-        EXPECT_EQ(patiently(c).value(), 1);
     }
 }
 
-TEST_F(waiting_for_replicas, is_not_disturbed_by_a_reconnect_before_the_write_or_at_another_node) {
-    cluster c{settings};
-    c.execute(set(key, "1"));
-    EXPECT_EQ(patiently(c).value(), 1);
-    c.execute(set(elsewhere, "1"));
-    cut_clients(home);
-    cut_clients(other);
-    c.execute(get(key));
-    c.execute(set(key, "2"));
-    EXPECT_EQ(patiently(c).value(), 1);
-
-    cut_clients(home);
-    c.execute(get(key));
-    pipeline batch;
-    batch.add(set(key, "3"));
-    const auto counted = batch.add(wait(1, stretched(4s)), on_slot(key_slot(key)));
-    EXPECT_EQ(c.execute(batch)[counted].value(), 1);
+TEST_F(wait_outside_a_session, is_refused_by_an_asynchronous_client) {
+    async_cluster c{settings};
+    for (const auto& one : spellings) expect_thrown_refusal([&] { c.execute(one, boost::asio::use_future).get(); });
 }
 
-TEST_F(waiting_for_replicas, counts_for_all_shards_without_a_target) {
-    cluster c{settings};
-    const paused_node behind{other_replica};
-    ASSERT_TRUE(c.try_execute(get(key)));
-    ASSERT_TRUE(c.set_default_node({home.host(), home.port()}));
-    c.execute(set(elsewhere, "1"));
-    EXPECT_EQ(c.execute(wait(1, 50ms)), 0);
+TEST_F(wait_outside_a_session, is_refused_in_a_pipeline_whose_other_commands_run) {
+    for (const auto policy : {settings.repeat, repeat_policy::exactly_once}) {
+        settings.repeat = policy;
+        cluster c{settings};
+        for (const auto& one : spellings) {
+            pipeline batch;
+            const auto before = batch.add(incr(key));
+            const auto alone = batch.add(one);
+            const auto aimed = batch.add(one, on_slot(key_slot(key)));
+            const auto after = batch.add(incr(key));
+            const auto done = c.execute(batch);
+            expect_refusal(done[alone]);
+            expect_refusal(done[aimed]);
+            EXPECT_EQ(done[after].value(), done[before].value() + 1);
+        }
+    }
 }
 
-TEST_F(waiting_for_replicas, does_not_confirm_a_write_of_its_pipeline_that_is_redirected) {
-    settings.auto_refresh = false;
+TEST_F(wait_outside_a_session, is_refused_in_a_stream) {
     cluster c{settings};
-    c.execute(get(key));
-    nodes().move_slot(key_slot(key), other);
-    const paused_node behind{other_replica};
-    pipeline batch;
-    const auto written = batch.add(set(key, "1"));
-    const auto counted = batch.add(wait(1, 50ms), on_slot(key_slot(key)));
-    const auto done = c.execute(batch);
-    EXPECT_TRUE(done[written]);
-    EXPECT_EQ(done[counted].error(), errc::connection_lost);
-    EXPECT_EQ(briefly(c).value(), 0);
+    std::optional one{wait(0, 1ms)};
+    int results = 0;
+    execute_stream(
+        c, [&] { return std::exchange(one, std::nullopt); },
+        [&](std::size_t /*n*/, const auto& outcome) {
+            ++results;
+            expect_refusal(outcome);
+        });
+    EXPECT_EQ(results, 1);
 }
 
-TEST_F(waiting_for_replicas, counts_at_the_node_to_which_ask_has_led_the_write) {
+TEST_F(wait_outside_a_session, is_refused_in_a_transaction_and_in_the_handshake) {
+    transaction t;
+    expect_thrown_refusal([&] { t.add(wait(0, 1ms)); });
+    expect_thrown_refusal([&] { t.add(raw("waitaof", 0, 0, 1)); });
+    settings.on_connect = {{"wait", "0", "1"}};
+    expect_thrown_refusal([&] { const cluster refused{settings}; });
+}
+
+struct wait_in_a_session : replication_test {};
+
+TEST_F(wait_in_a_session, counts_for_a_write_and_for_a_transaction) {
     cluster c{settings};
-    nodes().begin_migration(key_slot(key), other);
+    session own = c.new_session();
+    transaction writes;
+    writes.add(set(key, "2"));
+    writes.add(incr(key));
     {
-        const paused_node behind{other_replica};
-        c.execute(set(key, "1"));
-        EXPECT_EQ(briefly(c).value(), 0);
+        const paused_node behind{home_replica};
+        own.execute(set(key, "1"));
+        EXPECT_EQ(own.execute(wait(1, 50ms)), 0);
     }
-    EXPECT_EQ(patiently(c).value(), 1);
-    nodes().finish_migration(key_slot(key), other);
+    EXPECT_EQ(own.execute(wait(1, stretched(4s))), 1);
+    {
+        const paused_node behind{home_replica};
+        EXPECT_TRUE(own.execute(writes).ok());
+        EXPECT_EQ(own.execute(wait(1, 50ms)), 0);
+    }
+    EXPECT_EQ(own.execute(wait(1, stretched(4s))), 1);
 }
 
-TEST_F(waiting_for_replicas, counts_for_a_write_on_an_exclusive_connection_or_fails) {
+TEST_F(wait_in_a_session, is_refused_between_multi_and_exec) {
     cluster c{settings};
-    c.execute(rpush(key, "job"));
-    const paused_node behind{home_replica};
-    ASSERT_TRUE(c.execute(blpop({key}, 1s)));
-    EXPECT_EQ(briefly(c).value(), 0);
-
     session own = c.new_session();
     own.execute(set(key, "1"));
-    EXPECT_EQ(own.execute(wait(1, 50ms)), 0) << "in the session it counts";
-    EXPECT_EQ(briefly(c).error(), errc::connection_lost);
-    c.execute(set(key, "2"));
-    EXPECT_EQ(briefly(c).value(), 0);
+    own.execute(raw("MULTI"));
+    own.execute(raw("SET", key, "2"));
+    const auto early = own.try_execute(raw("WAIT", 1, 0));
+    ASSERT_FALSE(early);
+    EXPECT_EQ(early.error(), errc::invalid_argument);
+    EXPECT_NE(early.error().text().find("after EXEC"), std::string::npos);
 }
 
-/// An asynchronous client whose write on the shared connection is at the replica, and has had no WAIT yet.
-struct after_a_shared_write : replication_test, ::testing::WithParamInterface<bool> {
-    after_a_shared_write() {
-        if (GetParam()) run(wait(0, 1ms)).value();  // the client counts writes exactly only after its first WAIT
-        run(rpush(key, "job")).value();
-        const auto offset = std::stoll(home.admin().call({"ROLE"}).items.at(1).text);
-        poll_until("the replica", [&] {
-            const auto replicas = home.admin().call({"ROLE"}).items.at(2).items;
-            return !replicas.empty() && std::stoll(replicas[0].items.at(2).text) >= offset;
-        });
-    }
-    template <class R>
-    result<R> run(command<R> what) {
-        return c.try_execute(std::move(what), boost::asio::use_future).get();
-    }
-    result<std::int64_t> count(std::chrono::milliseconds time = 50ms) {
-        return c.try_execute(wait(1, time), on_slot(key_slot(key)), boost::asio::use_future).get();
-    }
-
-    async_cluster c{settings};
-};
-
-TEST_P(after_a_shared_write, wait_counts_for_a_blocking_write) {
-    {
-        const paused_node behind{home_replica};
-        ASSERT_TRUE(run(blpop({key}, 1s)).value());
-        EXPECT_EQ(count().value(), 0);
-    }
-    EXPECT_EQ(count(stretched(4s)).value(), 1);
-}
-
-TEST_P(after_a_shared_write, wait_counts_for_a_blocking_write_although_a_write_without_effect_follows) {
-    const paused_node behind{home_replica};
-    ASSERT_TRUE(run(blpop({key}, 1s)).value());
-    EXPECT_EQ(run(del(key)).value(), 0);
-    EXPECT_EQ(count().value(), 0);
-}
-
-TEST_P(after_a_shared_write, wait_fails_while_the_connection_of_a_blocking_write_is_in_use) {
-    const paused_node behind{home_replica};
-    ASSERT_TRUE(run(blpop({key}, 1s)).value());
-    static_cast<void>(c.try_execute(blpop({key}, 0s), boost::asio::use_future));  // It ends with the client.
-    wait_for_blocked(home, 1);
-    EXPECT_EQ(count().error(), errc::connection_lost);
-}
-
-TEST_P(after_a_shared_write, wait_fails_while_a_session_has_the_connection_of_its_write) {
-    auto own = c.new_session();
-    {
-        const paused_node behind{home_replica};
-        own.execute(del(key), boost::asio::use_future).get();
-        EXPECT_EQ(count().error(), errc::connection_lost);
-    }
-    run(set(key, "1")).value();
-    EXPECT_EQ(count(stretched(4s)).value(), 1);
-}
-
-TEST_P(after_a_shared_write, wait_counts_for_a_later_write_while_a_session_is_open) {
-    auto own = c.new_session();
-    own.execute(del(key), boost::asio::use_future).get();
-    run(set(key, "1")).value();
-    EXPECT_EQ(count(stretched(4s)).value(), 1);
-}
-
-TEST_P(after_a_shared_write, wait_counts_for_a_producer_while_a_consumer_blocks_again) {
-    run(del(key)).value();
-    auto consumed = c.execute(blpop({key}, 0s), boost::asio::use_future);
-    wait_for_blocked(home, 1);
-    run(rpush(key, "job")).value();
-    EXPECT_TRUE(consumed.get());
-    static_cast<void>(c.try_execute(blpop({key}, 0s), boost::asio::use_future));  // It ends with the client.
-    wait_for_blocked(home, 1);
-    EXPECT_EQ(count(stretched(4s)).value(), 1);
-}
-
-INSTANTIATE_TEST_SUITE_P(with_an_earlier_wait, after_a_shared_write, ::testing::Bool());
-
-TEST_F(waiting_for_replicas, counts_for_a_producer_whose_client_also_consumes) {
+TEST_F(wait_in_a_session, fails_after_the_loss_of_the_connection) {
     cluster c{settings};
-    auto consumed = std::async(std::launch::async, [&] { return c.execute(blpop({key}, 0s)); });
-    wait_for_blocked(home, 1);
-    c.execute(rpush(key, "job"));
-    EXPECT_TRUE(consumed.get());
-    EXPECT_EQ(patiently(c).value(), 1);
+    session own = c.new_session();
+    const paused_node behind{home_replica};
+    own.execute(set(key, "1"));
+    cut_clients(home);
+    EXPECT_EQ(own.try_execute(wait(1, 50ms)).error(), errc::connection_lost);
+    EXPECT_EQ(own.try_execute(wait(1, 50ms)).error(), errc::connection_lost);
+}
+
+TEST_F(wait_in_a_session, leaves_its_connection_to_the_next_session) {
+    cluster c{settings};
+    const auto id_after_wait = [&] {
+        session own = c.new_session();
+        own.execute(set(key, "1"));
+        own.execute(wait(0, 1ms));
+        return own.execute<std::int64_t>("CLIENT", "ID");
+    };
+    const auto first = id_after_wait();
+    EXPECT_EQ(id_after_wait(), first);
 }
 
 }  // namespace

@@ -365,29 +365,29 @@ TEST_P(commands, sort_stores_a_list) {
 }
 
 TEST_P(commands, wait_counts_the_replicas_that_have_all_writes) {
-    run(set("k", "v"));
-    const target here = on_slot(key_slot("k"));
-    EXPECT_EQ(client().execute(wait(0, 1ms), here), 0);
-    EXPECT_EQ(client().execute(wait(1, 1ms), here), 0);
+    session own = client().new_session();
+    own.execute(set("k", "v"));
+    EXPECT_EQ(own.execute(wait(0, 1ms)), 0);
+    EXPECT_EQ(own.execute(wait(1, 1ms)), 0);
     const auto primary = server_of("k").port();
     valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(primary)}}};
-    poll_until("a replica has the writes", [&] { return client().execute(wait(1, 100ms), here) == 1; });
-    run(set("k", "w"));
-    EXPECT_EQ(client().execute(wait(1, stretched(4s)), here), 1);
+    poll_until("a replica has the writes", [&] { return own.execute(wait(1, 100ms)) == 1; });
+    own.execute(set("k", "w"));
+    EXPECT_EQ(own.execute(wait(1, stretched(4s))), 1);
 }
 
 TEST_P(commands, waitaof_counts_the_disks_that_have_all_writes) {
     SKIP_WITHOUT("WAITAOF");
-    run(set("k", "v"));
-    const target here = on_slot(key_slot("k"));
-    EXPECT_EQ(client().execute(waitaof(0, 1, 1ms), here), (waitaof_counts{.local = 0, .replicas = 0}));
-    const auto refused = client().try_execute(waitaof(1, 0, 1ms), here);
+    session own = client().new_session();
+    own.execute(set("k", "v"));
+    EXPECT_EQ(own.execute(waitaof(0, 1, 1ms)), (waitaof_counts{.local = 0, .replicas = 0}));
+    const auto refused = own.try_execute(waitaof(1, 0, 1ms));
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().server_code(), "ERR");
     const setting on_disk{client(), "appendonly", "yes"};
-    run(set("k", "w"));
+    own.execute(set("k", "w"));
     const waitaof_counts written{.local = 1, .replicas = 0};
-    EXPECT_EQ(client().execute(waitaof(1, 0, stretched(4s)), here), written);
+    EXPECT_EQ(own.execute(waitaof(1, 0, stretched(4s))), written);
 }
 
 }  // namespace

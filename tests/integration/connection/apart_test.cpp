@@ -149,9 +149,8 @@ TEST_F(apart, pipeline_uses_one_connection_and_keeps_its_order) {
     EXPECT_EQ(proxy.accepted(), 2);
 }
 
-TEST_F(apart, is_refused_by_streams_and_wait) {
+TEST_F(apart, is_refused_by_streams) {
     client c{settings};
-    EXPECT_EQ(failure_of(c.try_execute(wait(1, 1ms).apart())), errc::invalid_argument);
     std::optional one{get("a").apart()};
     std::optional<errc> why;
     execute_stream(
@@ -469,87 +468,6 @@ TEST_F(apart, close_ends_calls_that_wait_for_a_write) {
     poll_until("the second write", [&c] { return c.statistics().under_way == 1; });
     c.close();
     EXPECT_EQ(second.get(), errc::client_closed);
-}
-
-// --- WAIT ---
-
-TEST_F(apart, wait_counts_for_a_large_write) {
-    client c{settings};
-    c.execute(set("upload", std::string(large, 'x')));
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-    EXPECT_EQ(proxy.accepted(), 1);
-}
-
-TEST_F(apart, wait_counts_for_a_write_that_has_passed_a_transfer) {
-    client c{settings};
-    upload slow{c, proxy};
-    c.execute(set("a", "1"));
-    slow.end();
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-}
-
-TEST_F(apart, wait_does_not_confirm_a_write_apart_that_no_replica_has) {
-    client c{settings};
-    c.execute(set("a", "1"));
-    ASSERT_EQ(c.execute(wait(1, 10s)), 1);
-    valkey_server& replica = world<servers>().replica;
-    replica.pause();
-    c.execute(set("a", "2").apart());
-    c.execute(del("nothing"));  // it does not change what WAIT counts for on the shared connection
-    const auto missing = c.try_execute(wait(1, short_time));
-    const auto again = c.try_execute(wait(1, short_time));
-    replica.resume();
-    EXPECT_EQ(missing.value(), 0);
-    EXPECT_EQ(again.value(), 0);
-
-    c.execute(set("a", "3").apart());
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-}
-
-TEST_F(apart, wait_fails_if_the_connection_of_a_write_apart_is_in_use) {
-    client c{settings};
-    upload slow{c, proxy};
-    c.execute(set("a", "1"));
-    slow.end();  // this write has the later reply, which does not show that it has run later
-    auto holder = c.new_session();
-    holder.execute(get("a"));
-    EXPECT_EQ(failure_of(c.try_execute(wait(1, 10s))), errc::connection_lost);
-    c.execute(set("b", "1"));
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-}
-
-TEST_F(apart, wait_fails_if_the_connection_of_a_write_apart_has_ended) {
-    client c{settings};
-    const auto id = std::to_string(c.execute(raw<std::int64_t>("CLIENT", "ID").apart()));
-    c.execute(set("a", "1").apart());
-    server.admin()({"CLIENT", "KILL", "ID", id});
-    EXPECT_FALSE(c.try_execute(wait(1, 10s)));
-    EXPECT_FALSE(c.try_execute(wait(1, 10s)));
-    c.execute(set("b", "1"));
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-}
-
-TEST_F(apart, wait_needs_no_other_connection_after_a_later_write) {
-    client c{settings};
-    c.execute(set("a", "1").apart());
-    c.execute(set("b", "1"));
-    auto holder = c.new_session();
-    holder.execute(get("a"));
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-}
-
-TEST_F(apart, only_reads_pass_a_transfer_after_the_first_wait) {
-    client c{settings};
-    c.execute(wait(1, 10s));
-    upload slow{c, proxy};
-    c.execute(get("a"));
-    auto confirmed = std::async(std::launch::async, [&] {
-        c.execute(set("a", "1"));
-        return c.execute(wait(1, 10s));
-    });
-    poll_until("the write", [&c] { return c.statistics().under_way == 2; });
-    slow.end();
-    EXPECT_EQ(confirmed.get(), 1);
 }
 
 }  // namespace

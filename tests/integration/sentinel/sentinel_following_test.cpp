@@ -206,7 +206,7 @@ TEST(sentinel_client, scripts_locks_and_scans_outlive_a_failover) {
         return found.has_value();
     };
     for (int i = 0; i < 3; ++i) ASSERT_TRUE(page());
-    poll_until("the replicas to have it all", [&] { return waiting.execute(raw<int>("WAIT", "2", "1000")) == 2; });
+    waiting.execute(set("key0", "x").confirmed_by(2).within(20s));  // the replicas then have all earlier writes
     three().failover();
     EXPECT_EQ(waiting.execute(count.call<std::int64_t>({"n"}, {"2"})), 4) << "the new primary does not know it yet";
     EXPECT_TRUE(mine.owned());

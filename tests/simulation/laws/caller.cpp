@@ -99,8 +99,6 @@ void caller::perform(activity what) {
             calls_.start(draw(to_shard ? verb::shard_publish : verb::publish, 0));
             return;
         }
-        case activity::write_and_wait:
-            return write_and_wait();
         case activity::cached_reads:
             return cached_reads();
         case activity::several_nodes:
@@ -213,18 +211,6 @@ void caller::own_transaction(std::size_t key, tested_session& in, call_number se
         if (!sent.succeeded()) return;
         if (sent.writes()) write = sent.number;
     }
-}
-
-void caller::write_and_wait() {
-    const std::size_t key = any_key();
-    const call_record& write = calls_.run(draw(write_for(key), key));
-    if (!write.succeeded()) return;
-    call_record wait;
-    wait.what = verb::wait;
-    wait.key = key;
-    wait.blocks_for = 200ms;
-    wait.about = write.number;
-    calls_.start(std::move(wait));
 }
 
 // Those of an asynchronous client miss together. Some start when the first has filled the cache, while a write between

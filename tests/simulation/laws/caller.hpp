@@ -25,7 +25,6 @@ class caller {
     void transaction(std::size_t key, tested_session* in, call_number session);
     void session();
     void own_transaction(std::size_t key, tested_session& in, call_number session);
-    void write_and_wait();
     void cached_reads();
     void several_nodes();
     void upkeep();

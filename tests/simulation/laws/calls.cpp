@@ -32,7 +32,7 @@ target target_of(const stage& s, const call_record& r) {
 
 time_point deadline_for(const call_record& r, const config& c) {
     if (r.options.within) return r.started + *r.options.within;
-    const bool waits = (r.blocks() || r.what == verb::wait) && !c.limit_blocking && r.how != way::transaction;
+    const bool waits = r.blocks() && !c.limit_blocking && r.how != way::transaction;
     if (waits && r.blocks_for == duration{}) return time_point::max();
     return r.started + c.command_timeout + (waits ? r.blocks_for : duration{});
 }
@@ -86,8 +86,6 @@ command<value> calls::command_for(const call_record& r) {
                 return raw("ECHO", mark);
             case verb::ping:
                 return raw("PING", mark);
-            case verb::wait:
-                return raw("WAIT", "1", std::to_string(ms));
             case verb::watch:
                 return raw("WATCH", key);
             case verb::multi:

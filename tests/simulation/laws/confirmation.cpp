@@ -32,22 +32,11 @@ void check_confirmed_write(stage& s, const call_record& r, int wanted) {
     }
 }
 
-// With several callers, WAIT may count the write of another one (durable-writes.md).
-void check_own_wait(stage& s, const call_record& wait) {
-    if (s.plan.callers != 1 || !wait.succeeded() || wait.reply == "0") return;
-    s.found.check(law::confirmation);
-    if (wait.replicas_with_it < std::stoi(wait.reply)) {
-        s.violates(symptom::too_few_replicas, wait,
-                   std::to_string(wait.replicas_with_it) + " replicas have the write before it");
-    }
-}
-
 }  // namespace
 
 void check_confirmation(stage& s) {
     for (const call_record& r : s.calls.all()) {
         if (!r.done || r.by == party::other_client) continue;
-        if (r.what == verb::wait) check_own_wait(s, r);
         int wanted = s.confirmations_for(r);
         if (r.what == verb::remove_nothing && r.about != 0)
             wanted = std::min(wanted, s.confirmations_for(s.calls.of(r.about)));

@@ -103,7 +103,7 @@ failed_call::failed_call(const stage& of, const call_record& r)
 
 bool failed_call::has_retries() const {
     return call.how < way::session && !call.options.no_retry && call.options.target < aim::default_node &&
-           call.what != verb::wait && call.what != verb::ping;
+           call.what != verb::ping;
 }
 
 bool failed_call::may_be_repeated() const {

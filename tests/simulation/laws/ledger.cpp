@@ -252,9 +252,8 @@ void ledger::answered(const call& c, std::string_view reply) {
 }
 
 std::string ledger::describe(const call_record& r) const {
-    static constexpr std::array verbs{"GETRANGE", "cached GET", "MGET",   "SET",     "APPEND",   "SREM",
-                                      "RPUSH",    "BLPOP",      "BLMOVE", "PUBLISH", "SPUBLISH", "ECHO",
-                                      "PING",     "WAIT",       "WATCH",  "MULTI",   "EXEC"};
+    static constexpr std::array verbs{"GETRANGE", "cached GET", "MGET",     "SET",  "APPEND", "SREM",  "RPUSH", "BLPOP",
+                                      "BLMOVE",   "PUBLISH",    "SPUBLISH", "ECHO", "PING",   "WATCH", "MULTI", "EXEC"};
     static constexpr std::array ways{"", " in pipeline @", " in transaction @", " in session @",
                                      " queued in session @"};
     std::string text = "@" + std::to_string(r.number) + " " +

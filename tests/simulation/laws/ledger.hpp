@@ -39,7 +39,6 @@ enum class verb : std::uint8_t {
     shard_publish,
     echo,
     ping,  ///< of all primaries
-    wait,
     watch,
     multi,
     exec,
@@ -102,9 +101,9 @@ struct call_record {
     std::size_t key = 0;
     const char* module_command = nullptr;  ///< in the place of APPEND
     call_options options;                  ///< with those that its pipeline or transaction has
-    duration blocks_for{};                 ///< pop, move and wait; 0: without end
+    duration blocks_for{};                 ///< pop and move; 0: without end
     call_number batch = 0;                 ///< the first command of its pipeline, transaction or session; or itself
-    call_number about = 0;                 ///< of WAIT, EXEC and remove_nothing: the write before it
+    call_number about = 0;                 ///< of EXEC and remove_nothing: the write before it
     call_number burst = 0;                 ///< the first command of its burst
     node_set shard = 0;                    ///< of its key, when it started and when it ended
     int followers = 0;                     ///< the fewest replicas of a primary that had its key or has run it
@@ -133,7 +132,7 @@ struct call_record {
     [[nodiscard]] std::string token() const { return "@" + std::to_string(number) + ";"; }
     /// It may go to any node.
     [[nodiscard]] bool is_keyless() const noexcept {
-        return what == verb::read_many || what == verb::publish || (what >= verb::echo && what <= verb::wait);
+        return what == verb::read_many || what == verb::publish || what == verb::echo || what == verb::ping;
     }
     /// It has failed with this code, or one of its parts has.
     [[nodiscard]] bool failed_with(errc code) const noexcept;

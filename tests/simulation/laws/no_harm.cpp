@@ -48,46 +48,6 @@ time_point held_up_until(const failed_call& f, node_set nodes, time_point since)
     return since;
 }
 
-// A WAIT that was given up still blocks its connection when the server gets to it.
-time_point blocks_until(const failed_call& f, const call_record& wait) {
-    if (!wait.failure || !wait.failure->may_have_run()) return wait.done.value_or(time_point::max());
-    const time_point begins = held_up_until(f, f.nodes, *wait.done);
-    return begins == *wait.done ? begins : begins + wait.blocks_for;
-}
-
-// The user's WAIT holds up the commands behind it, on any connection.
-bool is_behind_wait(const failed_call& f) {
-    if (!f.run.plan.does(activity::write_and_wait)) return false;
-    const auto& all = f.run.calls.all();
-    return std::any_of(all.begin(), all.end(), [&](const call_record& r) {
-        return r.what == verb::wait && &r != &f.call && r.started <= f.ended && blocks_until(f, r) >= f.call.started;
-    });
-}
-
-// Of other callers, or on other connections than the shared ones.
-bool has_writes_elsewhere(const failed_call& f) {
-    const auto& all = f.run.calls.all();
-    return f.run.plan.callers > 1 || std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
-               return r.how >= way::session || r.blocks() || r.options.apart || r.options.confirmed_by != 0 ||
-                      f.run.most_confirmations_for(r) != 0;
-           });
-}
-
-// Writes may be at a former primary, or at its former address. WAIT asks there, too, until it has failed once and
-// the client has written again without confirmation.
-bool has_unreported_change(const failed_call& f) {
-    time_point written = time_point::min();
-    time_point reported = scheduler::start;
-    for (call_number n = f.call.number - 1; n != 0 && reported == scheduler::start; --n) {
-        const call_record& r = f.run.calls.of(n);
-        if (r.by != f.call.by || !r.done || *r.done > f.call.started) continue;
-        if (r.writes() && r.succeeded() && f.run.confirmations_for(r) == 0) written = std::max(written, r.started);
-        if (r.what == verb::wait && r.failed_with(errc::partly_failed) && *r.done <= written) reported = r.started;
-    }
-    constexpr duration age_of_topology = 1s;
-    return (f.run.history.during(all_nodes, reported - age_of_topology, f.ended) & changing) != 0;
-}
-
 // Confirmed writes have their own connection, which may stay silent for longer than the shared one.
 bool is_behind_unanswered_confirmed_write(const failed_call& f) {
     const auto& all = f.run.calls.all();
@@ -104,7 +64,7 @@ bool is_behind_unanswered_confirmed_write(const failed_call& f) {
 // state of a node is that of its shared connection.
 bool has_answered_since_trouble(const failed_call& f) {
     // It needs other nodes or connections, too.
-    if (f.call.what == verb::wait || (f.call.is_keyless() && f.run.plan.is_cluster())) return false;
+    if (f.call.is_keyless() && f.run.plan.is_cluster()) return false;
     if (f.named_former_node() != 0 || is_behind_unanswered_confirmed_write(f)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
@@ -180,23 +140,15 @@ bool has_met_limit(const failed_call& f) {
     const std::size_t share = c.max_in_flight / (f.run.plan.is_cluster() ? 2 : 1);
     // Writes that wait for an announced failover leave an eighth to the reads.
     const std::size_t room = !f.call.reads() && held_until(f.run, f.call) ? share - share / 8 : share;
-    const bool has_wait = f.call.what == verb::wait || is_behind_wait(f);  // it has a part for each connection
     const auto is_in_pipeline = [](const call_record& r) { return r.how == way::pipeline; };
     const bool waits_for_room = c.when_full == full_policy::wait || is_in_pipeline(f.call) ||
                                 (f.says("no room") && commands_beside(f, is_in_pipeline) > room);
     if (c.max_in_flight != config{}.max_in_flight && (!is_late || waits_for_room) &&
-        (commands_beside(f, [](const call_record&) { return true; }) > room || has_wait))
+        commands_beside(f, [](const call_record&) { return true; }) > room)
         return true;
     const auto is_exclusive = [&f](const call_record& r) { return needs_own_connection(f.run, r); };
     return is_late && c.max_exclusive_connections != config{}.max_exclusive_connections && is_exclusive(f.call) &&
            commands_beside(f, is_exclusive) > c.max_exclusive_connections;
-}
-
-bool wait_cannot_count(const failed_call& f) {
-    if (f.says("use confirmed_by()") && has_writes_elsewhere(f)) return true;
-    // WAIT counts only the writes of its own connection.
-    if (f.says("has ended") && f.run.history.during(all_nodes, scheduler::start, f.ended) != 0) return true;
-    return has_unreported_change(f) && (f.failure == errc::partly_failed || f.failure == errc::server_error);
 }
 
 std::optional<excuse> excuse_by_result(const failed_call& f) {
@@ -204,11 +156,9 @@ std::optional<excuse> excuse_by_result(const failed_call& f) {
     const bool was_cancelled = r.options.cancelled_after && r.failed_with(errc::cancelled);
     if (was_cancelled || (f.ended >= f.run.closed && r.by == party::old_client)) return excuse::cancelled;
     if (has_met_limit(f)) return excuse::configured_limit;
-    if (r.what == verb::wait && wait_cannot_count(f)) return excuse::wait_cannot_count;
     const plan& servers = f.run.plan.servers;
     if ((f.failure == errc::unknown_node && r.options.target != aim::none) || f.failure == errc::transaction_conflict ||
-        (r.failed_with(errc::timed_out) && is_behind_wait(f)) || (!servers.forbidden.empty() && f.says("NOPERM")) ||
-        f.confirmations > static_cast<int>(servers.replicas)) {
+        (!servers.forbidden.empty() && f.says("NOPERM")) || f.confirmations > static_cast<int>(servers.replicas)) {
         return excuse::plain_fails_too;
     }
     return std::nullopt;

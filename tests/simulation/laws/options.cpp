@@ -20,7 +20,7 @@ class option_check {
             if (r.what == verb::append && r.succeeded() && r.how != way::queued) appends_[r.key].push_back(&r);
             const bool is_ordinary = r.by != party::other_client && r.how == way::alone && !r.options.apart &&
                                      r.options.confirmed_by == 0 && s.most_confirmations_for(r) == 0 && !r.blocks() &&
-                                     r.what != verb::cached_read && r.what != verb::wait;
+                                     r.what != verb::cached_read;
             for (const sighting& at : r.seen) {
                 if (is_ordinary) ordinary_[at.on.get()].insert(r.number);
                 if (r.blocks() || r.how == way::session) exclusive_.insert(at.on.get());

@@ -11,21 +11,12 @@ using namespace std::chrono_literals;
 
 constexpr duration longest_memory = 6s;  // no trouble that ended earlier counts as the circumstances of a call
 
-// The user's WAIT goes behind the client's own, which is repeated until the replicas have the write.
-bool follows_open_confirmation(const failed_call& f) {
-    const auto& all = f.run.calls.all();
-    return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
-        return r.by == f.call.by && r.writes() && f.run.most_confirmations_for(r) != 0 && r.runs() != 0 &&
-               (r.done >= f.call.started || (r.failure && r.done >= f.call.started - longest_memory));
-    });
-}
-
 // No node would redirect it, or an earlier command of its pipeline.
 bool needs_recent_topology(const failed_call& f) {
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin() + f.call.batch - 1, all.begin() + f.call.number, [&f](const call_record& r) {
         const bool names_slot = r.module_command != nullptr && r.options.target == aim::slot;
-        return r.batch == f.call.batch && (r.what == verb::ping || r.what == verb::wait || names_slot);
+        return r.batch == f.call.batch && (r.what == verb::ping || names_slot);
     });
 }
 
@@ -39,7 +30,6 @@ duration time_needed(const failed_call& f, bool is_first, bool is_far) {
     if (is_first) time += 250ms;                       // for all sentinels
     if (needs_recent_topology(f)) time += 1s + setup;  // for a recent topology
     if (f.confirmations != 0) time += setup + 2 * (p.replication_lag + 50ms) + p.gossip;
-    if (f.call.what == verb::wait && follows_open_confirmation(f)) time += f.run.settings().command_timeout / 2;
     if (f.run.plan.large_percent != 0) time += 20 * static_cast<int>(f.run.plan.callers) * trip;
     return time;
 }

@@ -22,12 +22,11 @@ enum class activity : std::uint8_t {
     session,
     blocking,
     publish,
-    write_and_wait,  ///< with a WAIT of its own
     cached_reads,
     several_nodes,
     upkeep,  ///< functions of the client that send no command
 };
-inline constexpr std::size_t activity_kinds = 11;
+inline constexpr std::size_t activity_kinds = 10;
 
 /// In how many percent of the calls each option is set, independently of the others.
 struct option_shares {

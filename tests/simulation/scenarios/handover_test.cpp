@@ -62,33 +62,6 @@ SCENARIO(handover, writes_for_one_key_keep_their_order_in_a_failover) {
     EXPECT_EQ(servers.replica().value_of("b"), "paid");
 }
 
-SCENARIO(handover, wait_leaves_out_a_former_primary_that_has_redirected_all_writes) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, wait(1, 100ms)).value();
-    servers.replica().take_over();
-    pass(200ms);
-    const auto first = start(c, incr("b"));
-    const auto second = start(c, incr("b"));
-    first.get().value();
-    second.get().value();
-    EXPECT_EQ(ending_of(call(c, wait(1, 100ms))), "ok");
-}
-
-SCENARIO(handover, wait_asks_a_former_primary_that_has_not_answered_a_write_yet) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, wait(1, 100ms)).value();
-    servers.primary().set_round_trip(2s);
-    const auto write = start(c, incr("b"));
-    pass(1100ms);
-    servers.replica().take_over();
-    pass(100ms);
-    ASSERT_FALSE(write.has_ended());
-    EXPECT_EQ(ending_of(call(c, wait(1, 100ms))), "partly_failed, may have run");
-    EXPECT_EQ(servers.replica().count_of("WAIT"), 1) << "the client knew the new primary";
-}
-
 SCENARIO(handover, paused_write_stays_when_a_replica_leaves_for_a_new_shard) {
     deployment servers{three_shards};
     async_cluster c{servers.settings()};

@@ -125,14 +125,14 @@ SCENARIO(election, holds_commands_without_keys_and_fails_those_that_name_the_old
     EXPECT_EQ(old.count_of("PUBLISH") + old.count_of("INCR"), 0);
 }
 
-SCENARIO(election, holds_the_write_of_a_session_but_not_the_wait_of_another_thread) {
+SCENARIO(election, holds_the_write_of_a_session_but_not_the_read_of_another_thread) {
     client c{servers.settings()};
     session watching = c.new_session();
     watching.execute(raw("WATCH", "k"));
     announce_to(c);
     const auto write = start(watching, incr("k"));
     pass(100ms);
-    EXPECT_EQ(ending_of(c.try_execute(raw("WAIT", 0, 1))), "ok");
+    EXPECT_EQ(ending_of(c.try_execute(get("other"))), "ok");
     EXPECT_FALSE(write.has_ended());
     promote();
     EXPECT_EQ(ending_of(write.get()), "connection_lost, not run");

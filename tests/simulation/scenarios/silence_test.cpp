@@ -260,7 +260,7 @@ SCENARIO_FOR(a_dead_connection, leaves_a_shared_one_that_answers, client_kind ki
     call(c, incr("k")).value();
     pass(1s);
     EXPECT_EQ(ending_of(call(c, get("k").apart())), "ok");
-    EXPECT_EQ(ending_of(call(c, wait(0, 100ms))), "ok");
+    EXPECT_EQ(ending_of(call(c, get("k"))), "ok");
     EXPECT_EQ(servers.primary().connections.accepted(), 4) << "two exclusive, one shared, and one for the question";
 }
 

@@ -178,18 +178,5 @@ SCENARIO(suspicion, of_confirmed_writes_fails_all_calls_if_the_node_has_not_answ
     EXPECT_EQ(ending_of(call(c, get("f"))), "cannot_connect, not run");
 }
 
-SCENARIO(suspicion, is_not_caused_by_a_wait_of_the_client_behind_those_of_the_user) {
-    async_cluster c{servers.settings("when_down=fail")};
-    call(c, incr("b").confirmed_by(1)).value();
-    servers.replica().stall_replication();
-    const auto unconfirmed = start(c, incr("b").confirmed_by(1));
-    pass(50ms);
-    for (int i = 0; i < 6; ++i) c.execute(wait(1, 200ms), [](const auto& /*count*/) {});
-    pass(3600ms);
-    EXPECT_EQ(ending_of(call(c, get("f"))), "ok");
-    servers.replica().resume_replication();
-    EXPECT_EQ(ending_of(unconfirmed.get()), "ok");
-}
-
 }  // namespace
 }  // namespace valkeyxx::scenarios::suspicion_test

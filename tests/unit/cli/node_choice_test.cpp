@@ -19,6 +19,7 @@ TEST(node_choice, knows_what_the_library_sends_to_several_nodes) {
     for (const listed_command& listed : command_table()) {
         std::vector<std::string_view> words{listed.name.substr(0, listed.name.find(' '))};
         if (listed.words == 2) words.push_back(listed.name.substr(words[0].size() + 1));
+        if (cli::waits_for_replicas(words[0])) continue;  // the program sends them to each primary itself
         const auto to = routing::spread_of(encoded_command{words}.facts());
         const auto group = cli::implied_nodes(words).value_or(on_default_node()).to();
         EXPECT_EQ(group == target::where::all_primaries,

@@ -74,7 +74,8 @@ TEST(handling, is_ordinary_for_what_neither_waits_nor_changes_anything) {
     EXPECT_EQ(how({"CLIENT", "SETNAME", "x"}), handling::ordinary);
     EXPECT_EQ(how({"CLIENT", "TRACKING", "ON"}), handling::binds);
     EXPECT_EQ(how({"MONITOR"}), handling::breaks);
-    EXPECT_EQ(how({"WAIT", "1", "0"}), handling::ordinary);
+    EXPECT_EQ(how({"WAIT", "1", "0"}), handling::binds);
+    EXPECT_EQ(how({"waitaof", "1", "0", "0"}), handling::binds);
 }
 
 }  // namespace

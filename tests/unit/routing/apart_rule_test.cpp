@@ -29,13 +29,13 @@ TEST(apart_rule, lets_commands_for_data_pass_a_transfer) {
 }
 
 TEST(apart_rule, keeps_commands_about_their_connection_on_the_shared_one) {
-    EXPECT_EQ(way_of(call_of("WAIT", "1", "0"), false), lease_reason::none);
+    EXPECT_EQ(way_of(call_of("CLIENT", "INFO"), false), lease_reason::none);
     call_traits several = call_of("CLIENT", "ID");
     several.add(facts_of("GET", "a"));
     EXPECT_EQ(way_of(several, false), lease_reason::none);
 }
 
-TEST(apart_rule, keeps_writes_on_the_shared_connection_of_a_client_that_uses_wait) {
+TEST(apart_rule, keeps_writes_on_the_shared_connection_of_a_client_that_confirms_them) {
     EXPECT_EQ(way_of(call_of("GET", "a"), true), lease_reason::past_transfer);
     EXPECT_EQ(way_of(call_of("PING"), true), lease_reason::past_transfer);
     EXPECT_EQ(way_of(call_of("SET", "a", "1"), true), lease_reason::none);

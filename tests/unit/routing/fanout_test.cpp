@@ -106,11 +106,6 @@ TEST(fanout, what_speaks_of_its_own_connection_goes_to_one_node) {
     EXPECT_EQ(spread_of_words({"CLIENT", "SETINFO", "lib-name", "x"}), spread::one);
 }
 
-TEST(fanout, wait_goes_to_each_primary_since_any_may_have_writes) {
-    EXPECT_EQ(spread_of_words({"WAIT", "1", "0"}), spread::primaries);
-    EXPECT_EQ(spread_of_words({"WAITAOF", "1", "0", "0"}), spread::primaries);
-}
-
 TEST(fanout, commands_without_tips_or_outside_the_table_go_to_one_node) {
     EXPECT_EQ(spread_of_words({"TIME"}), spread::one);
     EXPECT_EQ(spread_of_words({"CLUSTER", "INFO"}), spread::one);

@@ -16,9 +16,9 @@ TEST(successor_rule, holds_what_may_write_or_publish) {
     }
 }
 
-TEST(successor_rule, lets_reads_and_wait_pass) {
-    for (const auto id : {command_id::get, command_id::eval_ro, command_id::ping, command_id::info, command_id::wait,
-                          command_id::script_kill}) {
+TEST(successor_rule, lets_reads_pass) {
+    for (const auto id :
+         {command_id::get, command_id::eval_ro, command_id::ping, command_id::info, command_id::script_kill}) {
         EXPECT_FALSE(waits(id, false) || waits(id, true)) << info_of(id).name;
     }
 }

@@ -8,7 +8,6 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
-#include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
 
@@ -16,7 +15,6 @@ using routing::lease_reason;
 
 void apart_calls::review() noexcept {
     transfers_.review();
-    follows_writes_ = hooks::awaits_write(engine_);
     engine_.tracks_all_for().set(tracking::apart, is_active());
 }
 
@@ -29,7 +27,7 @@ lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcep
     // A side_channel keeps the order with the shared connection only.
     const config& settings = engine_.settings();
     const bool confirms = settings.confirmed_by != 0 || settings.min_replicas_acknowledging != 0;
-    return routing::way_of(call, confirms || engine_.tracks_all_for().has(tracking::wait));
+    return routing::way_of(call, confirms);
 }
 
 bool apart_calls::runs_apart(const request& r) const noexcept {
@@ -38,7 +36,7 @@ bool apart_calls::runs_apart(const request& r) const noexcept {
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
-    if (!r.terms().like_shared || !r.is_from_user() || routing::asks_for_replicas(r.facts())) return false;
+    if (!r.terms().like_shared || !r.is_from_user()) return false;
     if (r.leases() != nullptr) return send_with_lease(r, s);
     if (s.apart) return false;
     // The way of a pipeline was chosen at its start.
@@ -49,7 +47,7 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
         const bool passes = way == lease_reason::past_transfer && transfers_.is_passed_by(r, s);
         if (passes) r.order.detour = routing::detour::taken;
         if (passes || way == lease_reason::apart) {
-            send_exclusively(r, s);
+            engine_.exclusive().send(r, s.node, s.reading, s.asking);
             return true;
         }
     }
@@ -59,7 +57,6 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
 
 // The first request of the call for a node decides for all of them, so that they keep their order.
 bool apart_calls::send_with_lease(request& r, const routing::step& s) {
-    if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
     if (s.asking) return false;
     connection_lease& lease = r.leases()->lease_for(s.node, s.reading);
     if (r.terms().prefers_shared && !lease.on && lease.queued == 0 && !lease.declined) {
@@ -71,14 +68,9 @@ bool apart_calls::send_with_lease(request& r, const routing::step& s) {
     } else {
         if (r.terms().prefers_shared && r.order.detour == routing::detour::none)
             r.order.detour = routing::detour::taken;
-        send_exclusively(r, s);
+        engine_.exclusive().send(r, s.node, s.reading, s.asking);
     }
     return true;
-}
-
-void apart_calls::send_exclusively(request& r, const routing::step& s) {
-    if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
-    engine_.exclusive().send(r, s.node, s.reading, s.asking);
 }
 
 }  // namespace valkeyxx::clients

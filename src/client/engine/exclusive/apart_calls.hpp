@@ -19,7 +19,7 @@ class apart_calls final {
     explicit apart_calls(engine& e) noexcept : engine_{e}, transfers_{e} {}
 
     /// Whether each request has to pass send().
-    [[nodiscard]] bool is_active() const noexcept { return follows_writes_ || !transfers_.empty(); }
+    [[nodiscard]] bool is_active() const noexcept { return !transfers_.empty(); }
     /// Finds out what has ended since the last call.
     void review() noexcept;
 
@@ -55,11 +55,8 @@ class apart_calls final {
     [[nodiscard]] bool send_unusual(request& r, const routing::step& s);
     [[nodiscard]] bool send_with_lease(request& r, const routing::step& s);
 
-    void send_exclusively(request& r, const routing::step& s);
-
     engine& engine_;
     large_transfers transfers_;
-    bool follows_writes_ = false;  // that ran apart
 };
 
 }  // namespace valkeyxx::clients

@@ -13,7 +13,6 @@ struct connection_lease {
     std::size_t queued = 0;          ///< at most so many requests wait for it in the pool
     bool declined = false;           ///< the call uses the shared connection to this node instead
     bool asking = false;             ///< its first request has followed ASK; in a session, all do so
-    bool borrowed = false;           ///< it is a connection of a side_channel, which others may use, too
     bool watching = false;           ///< after WATCH, before EXEC
     bool marked = false;             ///< its state was changed in another way: others must not use it
 };

@@ -146,21 +146,6 @@ bool exclusive_pool::has_connection_for(const request& r, routing::node_id node,
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node, io::clock::now()));
 }
 
-bool exclusive_pool::is_free(const connection& c) {
-    node_pool& h = pool_of(c);
-    const auto found = h.find(c);
-    return found != h.members.end() && !found->taken && c.ready();
-}
-
-void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
-    member& own = *pool_of(c).find(c);
-    to.on = own.on;
-    to.borrowed = c.is_in_side_channel();
-    if (to.borrowed) return;
-    own.taken = true;
-    c.hold(true);
-}
-
 bool exclusive_pool::can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept {
     if (engine_.dialling_of(node).may_dial(io::clock::now(), keeps_pause(r))) return true;
     const auto found = pools_.find(node_connections::place_of(node, false));
@@ -247,7 +232,7 @@ void exclusive_pool::give_up(engine& e, request& r, giving_up why) {
 
 void exclusive_pool::give_back(connection_lease& lease, bool stays_open) noexcept {
     const auto on = std::exchange(lease.on, nullptr);
-    if (!on || std::exchange(lease.borrowed, false)) return;
+    if (!on) return;
     on->hold(false);
     if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
     if (stays_open) return;
@@ -350,7 +335,7 @@ void exclusive_pool::on_due(io::time_point now) {
     for (const auto& [place, h] : pools_) {
         for (const member& s : h.members) {
             if (s.taken) continue;
-            const auto until = s.on->backlog() == 0 ? end_of(s) : now + probe_idle_timeout;  // see lend()
+            const auto until = end_of(s);
             if (until <= now) {
                 old.push_back(s.on);
             } else {

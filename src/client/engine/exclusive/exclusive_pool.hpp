@@ -32,10 +32,6 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     [[nodiscard]] bool has_free(routing::node_id node, bool reading) {
         return pool_of(node, reading).free() != nullptr;
     }
-    /// Whether the connection is ready, and has no user.
-    [[nodiscard]] bool is_free(const connection& c);
-    /// Gives this very connection to a lease. Requires is_free(), unless it is in a side_channel, where calls share it.
-    void lend(connection& c, connection_lease& to) noexcept;
     /// Whether a connection for a side_channel is free, or may be opened now for this request.
     [[nodiscard]] bool can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept;
     /// Requires can_lend_to_side_channel(). The channel returns the connection with give_back().

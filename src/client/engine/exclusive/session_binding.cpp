@@ -50,7 +50,7 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
         harmless_ = harmless_ && reply.is_null();  // a watched key was changed: the transaction has not run
         return;
     }
-    if (r.facts().how != handling::binds) {
+    if (r.facts().how != handling::binds || counts_replicas(*r.facts().info)) {
         harmless_ = harmless_ && r.facts().repeatable;
         lease_.marked = lease_.marked || leaves_a_mark(*r.facts().info);
         return;

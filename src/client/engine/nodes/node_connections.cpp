@@ -10,7 +10,6 @@ connection& node_connections::new_connection(routing::node_id node, bool reading
         connections_.resize(engine_.router().known_nodes() * 2);
     }
     engine_.introduce();
-    hooks::making_connection(engine_);
     auto made = std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading);
     auto& c = connections_[place_of(node, reading)];
     c = std::move(made);
@@ -19,7 +18,6 @@ connection& node_connections::new_connection(routing::node_id node, bool reading
 
 std::shared_ptr<connection> node_connections::new_exclusive(routing::node_id node, bool reading) {
     engine_.introduce();
-    hooks::making_connection(engine_);
     return std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading, true);
 }
 
@@ -54,11 +52,6 @@ bool node_connections::answers(routing::node_id node) const noexcept {
 
 bool node_connections::hears(routing::node_id sentinel) const noexcept {
     return connected(sentinel, false) && shared_connection(sentinel)->hears();
-}
-
-bool node_connections::has_waiting_for(routing::node_id node) const noexcept {
-    const connection* const c = shared_connection(node);
-    return engine_.order().retries().count_for(node) != 0 || (c != nullptr && !c->limit().waiting().empty());
 }
 
 std::size_t node_connections::backlog_of(routing::node_id node) const noexcept {

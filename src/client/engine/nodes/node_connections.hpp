@@ -69,8 +69,6 @@ class node_connections {
     [[nodiscard]] bool unreachable(routing::node_id node) const noexcept;
     /// Whether the client receives the announcements of the sentinel.
     [[nodiscard]] bool hears(routing::node_id sentinel) const noexcept;
-    /// Whether requests for the primary wait for a retry or for room.
-    [[nodiscard]] bool has_waiting_for(routing::node_id node) const noexcept;
     /// The requests of users on its shared connections, including those that were given up.
     [[nodiscard]] std::size_t backlog_of(routing::node_id node) const noexcept;
     /// Whether the topology needs the connection.

@@ -222,7 +222,7 @@ void node_health::found_dead(const connection& c) {
     // The next connections may reach another server, and this one could not answer questions about them.
     if (engine_.layout() == detail::layout::one_server)
         leave_server(engine_, c.node(), why, [](const connection& any) { return any.is_for_probes() && any.unused(); });
-    // The shared connection may work, and WAIT and the cache depend on it. So it only gets a PING.
+    // The shared connection may work, and the cache depends on it. So it only gets a PING.
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
     if (shared != nullptr && shared != &c && shared->ready() && shared->unused() && c.is_silent_like(*shared))
         shared->ask_first();
@@ -246,7 +246,6 @@ void node_health::publishes(const connection& c) {
 
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands()) engine_.router().status(c.node()).used(io::clock::now());
-    hooks::connection_ended(engine_, c);
 }
 
 void node_health::large_reply(const connection& c) noexcept {

@@ -9,7 +9,6 @@
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/order/request_traits.hpp"
-#include "routing/replication/replication.hpp"
 #include "routing/retry/backoff.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -139,10 +138,6 @@ bool request_order::passes(request& r, origin from, const routing::step& next) {
     if (from <= origin::resumed) {
         if (r.facts().route == key_route::unlisted) engine_.dispatcher().look_up_ahead(r);
         if (topology_.keeps_behind(r)) return false;
-        if (routing::asks_for_replicas(r.facts()) && retries_.holds_earlier_for(retry_queue::fence, r)) {
-            wait_in(retry_queue::fence, r, no_node);  // WAIT has to count for those writes
-            return false;
-        }
     }
     // The retry queue must not grow beyond the limits of a shard. A request with an entry has its place already.
     if (from == origin::submitted && r.order.entry == nullptr && engine_.limits().is_kept_by_retries(r)) return false;

@@ -13,6 +13,7 @@
 #include "client/engine/hooks.hpp"
 #include "client/engine/nodes/node_connections.hpp"
 #include "client/engine/reads/replica_reads.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/retry/program_error.hpp"
 
 namespace valkeyxx::clients {

@@ -89,8 +89,6 @@ void request_dispatcher::route(request& r) {
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready() && r.route.substitute->needs_topology()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
-    } else if (!r.route.substitute->can_start()) {
-        engine_.order().wait_until(r, io::clock::now() + std::chrono::milliseconds{1}, true);
     } else if (!engine_.topology().keeps(r)) {
         r.move_to(request::place::substituted);
         r.route.substitute->start();

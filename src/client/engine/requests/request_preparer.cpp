@@ -17,6 +17,7 @@
 #include "resp/request_words.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
@@ -118,6 +119,10 @@ bool request_preparer::prepare_special(request& r) {
     const bool by_words = r.facts().how == handling::binds || r.facts().how == handling::blocks;
     const auto words = by_words ? routing::words_of(r.bytes()) : std::vector<std::string_view>{};
     if (by_words) r.facts().how = handling_of(*r.facts().info, words);
+    if (counts_replicas(*r.facts().info) && r.session() == nullptr)
+        return engine_.refuse_argument(r, wait_needs_session);
+    if (counts_replicas(*r.facts().info) && r.session()->in_multi())
+        return engine_.refuse_argument(r, "after MULTI it would not count the writes before it: send it after EXEC");
     const bool has_other_way = r.wants(demand::own_target) || r.route.substitute;
     if ((has_other_way || r.facts().how == handling::uncacheable) && !accepts_options(r)) return false;
     choose_lease(r);
@@ -231,7 +236,7 @@ std::chrono::milliseconds request_preparer::time_to_block(const request& r) cons
 
 void request_preparer::described(request& r) noexcept {
     choose_lease(r);
-    hooks::described(engine_, r);
+    hooks::described(r);
 }
 
 void request_preparer::answer_without_keys(request& r) {

@@ -14,6 +14,7 @@
 #include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
 #include "routing/retry/program_error.hpp"
@@ -123,7 +124,6 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     const auto before = engine_.router().tick();
     if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
     const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
-    hooks::sent_again(engine_, r, from, s);
     if (engine_.router().tick() != before) note_move();
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
@@ -244,9 +244,7 @@ void request_recovery::review_server(connection& on, const routing::redirect& sa
 }
 
 void request_recovery::start_over(request& r, std::string_view text, bool in_order) {
-    const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
-    hooks::sent_again(engine_, r, from, s);
     if (s.act != routing::action::send || (in_order && !engine_.is_synchronous()))
         r.route.last_error = resp::read_server_error(text);
     const auto how = in_order ? request_order::returning::strictly : request_order::returning::refused;
@@ -312,7 +310,6 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
     using sequel = features::blocking_call::sequel;
     const sequel next = r.wire.blocking ? r.wire.blocking->after_null(io::clock::now(), r.deadline()) : sequel::result;
     if (next == sequel::result) {
-        r.at_end.remove(on_end::tell_write);
         engine_.replied(r, reply);
         return;
     }
@@ -438,7 +435,6 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     // Other calls need not wait because this one gets no connection of its own.
     const bool has_no_order = r.terms().stands_alone || r.lease_reason() == routing::lease_reason::apart;
     if (!how.sent && has_no_order && from != routing::no_node && engine_.nodes().answers(from)) s.own_reason = true;
-    hooks::sent_again(engine_, r, from, s);
     if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++engine_.counters().retries;
@@ -481,8 +477,6 @@ void request_recovery::start_again(request& r) {
 bool request_recovery::held_back(request& r) {
     const routing::node_id node = r.route.attempt.at();
     const bool is_leaving = engine_.uses_sentinel() && engine_.router().status(node).is_leaving();
-    // A WAIT may be queued behind it.
-    if (is_leaving) hooks::sent_again(engine_, r, node, {.act = routing::action::wait});
     const bool waits = !engine_.order().lets_pass(r, request_order::origin::connection_ready) ||
                        (is_leaving && engine_.gate().keeps_for_successor(r, node));
     if (!waits && !engine_.fences().holds(r, node)) return false;

@@ -122,7 +122,6 @@ void known_topology::edited(bool is_new) {
 
 void known_topology::note_departures() {
     for (const routing::node_id from : engine_.router().take_departures()) {
-        hooks::slots_left(engine_, from, engine_.nodes().shared_connection(from));
         engine_.order().slots_left(from);
     }
 }

@@ -1,0 +1,161 @@
+#include "cli/connection/kept_connection.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <utility>
+
+#include "base/same_word.hpp"
+#include "cli/connection/node_choice.hpp"
+#include "cli/connection/node_link.hpp"
+
+namespace valkeyxx::cli {
+
+namespace kept_connection_detail {
+namespace {
+
+// Only the first command of a session follows a redirect, or waits for its server.
+bool may_pass_in_new_session(const error& why) {
+    constexpr auto codes =
+        std::to_array<std::string_view>({"LOADING", "MASTERDOWN", "NOREPLICAS", "READONLY", "REDIRECT", "UNBLOCKED"});
+    return why.executed() == executed::no && std::ranges::count(codes, why.server_code()) != 0;
+}
+
+// Those that are no reads of keys, and yet leave the data alone.
+bool changes_no_data(std::span<const std::string_view> words) {
+    constexpr auto names =
+        std::to_array<std::string_view>({"COMMAND", "ECHO", "HELLO", "MULTI", "PING", "TIME", "WATCH"});
+    return concerns_one_node(words) ||
+           std::ranges::any_of(names, [words](std::string_view name) { return same_word(words[0], name); });
+}
+
+}  // namespace
+}  // namespace kept_connection_detail
+
+class kept_connection::read_watch final : public observer {
+  public:
+    [[nodiscard]] bool wants_commands() const override { return true; }
+    void command_ended(const ended_command& what) override { was_read_ = what.what == command_class::read; }
+    [[nodiscard]] bool was_read() const { return was_read_; }
+
+  private:
+    std::atomic<bool> was_read_ = false;
+};
+
+kept_connection::kept_connection() : watch_{std::make_shared<read_watch>()} {}
+
+std::shared_ptr<observer> kept_connection::watcher() const {
+    return watch_;
+}
+
+void kept_connection::adopt(std::weak_ptr<void> owner, config settings) {
+    owner_ = std::move(owner);
+    settings_ = std::move(settings);
+}
+
+endpoint kept_connection::primary_of(const client& server) const {
+    const auto known = server.topology();
+    return known->shards().empty() ? settings_.seeds.front() : known->shards().front().primary.address;
+}
+
+// The old session stays unless the new one does better.
+template <class Call>
+auto kept_connection::run_anew(client& server, const Call& call) {
+    auto made = std::make_shared<line>(line{.owner = owner_.lock(), .on = server.new_session()});
+    auto reply = made->on.try_execute(call);
+    if (reply || (!line_ && is_error_reply(reply.error()))) {
+        drop();
+        made->at = primary_of(server);
+        line_ = std::move(made);
+    }
+    return reply;
+}
+
+template <class Call>
+auto kept_connection::run_call(client& server, const Call& call, bool is_repeatable) {
+    leave_former_server(server);
+    if (!line_) return run_anew(server, call);
+    auto reply = line_->on.try_execute(call);
+    if (reply) return reply;
+    const bool retries = settings_.retries != retry_on::nothing;
+    if (reply.error() == errc::connection_lost) {
+        drop();
+        if ((retries && is_repeatable) || !reply.error().may_have_run()) {
+            auto again = run_anew(server, call);
+            // The second failure must not hide that the first attempt may have run.
+            if (again || again.error().may_have_run() || !reply.error().may_have_run()) return again;
+        }
+    } else if ((retries || settings_.max_redirects != 0) &&
+               kept_connection_detail::may_pass_in_new_session(reply.error())) {
+        return run_anew(server, call);
+    }
+    return reply;
+}
+
+void kept_connection::leave_former_server(const client& server) {
+    if (line_ && line_->at != primary_of(server)) drop();
+}
+
+result<value> kept_connection::run(client& server, std::span<const std::string_view> words, const command<value>& c) {
+    // A server that was restarted after SHUTDOWN must not get it again.
+    const bool is_harmless = c.encoded().facts().repeatable || settings_.repeat == repeat_policy::at_least_once;
+    auto reply = run_call(server, c, is_harmless && !may_end_a_node(words[0]));
+    if (reply) note_command(words, &line_->on);
+    return reply;
+}
+
+result<pipeline_result> kept_connection::run(client& server, const transaction& t) {
+    auto replies = run_call(server, t, settings_.repeat == repeat_policy::at_least_once);
+    if (replies) note_write(&line_->on);
+    return replies;
+}
+
+result<value> kept_connection::run_at(client& server, const endpoint& address, const command<value>& c) {
+    if (line_ && line_->at == address) {
+        auto reply = line_->on.try_execute(c);
+        if (reply) note_write(&line_->on);
+        if (reply || reply.error() != errc::connection_lost || reply.error().may_have_run()) return reply;
+        drop();
+    }
+    auto reply = server.try_execute(c, on(address));
+    if (reply) note_write(nullptr);
+    return reply;
+}
+
+result<value> kept_connection::wait(client& server, const command<value>& c) {
+    leave_former_server(server);
+    if (line_ && !has_lost_writes_) {
+        auto reply = line_->on.try_execute(c);
+        if (reply || reply.error() != errc::connection_lost) return reply;
+        drop();
+    }
+    if (!has_lost_writes_) return run_anew(server, c);
+    return error{errc::connection_lost,
+                 "it cannot count for earlier writes, since their connection has ended: start the program "
+                 "again and repeat them, or add confirmed_by to the URL"}
+        .with(c.encoded().name(), {}, 0, executed::no);
+}
+
+void kept_connection::apply(const command<value>& setting) {
+    if (line_ && (!line_->has_writes || !line_->on.try_execute(setting))) drop();
+}
+
+void kept_connection::note_command(std::span<const std::string_view> words, const session* on) {
+    if (!watch_->was_read() && !kept_connection_detail::changes_no_data(words)) note_write(on);
+}
+
+void kept_connection::note_write(const session* on) {
+    if (line_ && on == &line_->on) {
+        line_->has_writes = true;
+    } else {
+        drop();
+        has_lost_writes_ = true;
+    }
+}
+
+void kept_connection::drop() {
+    if (line_ && line_->has_writes) has_lost_writes_ = true;
+    line_.reset();
+}
+
+}  // namespace valkeyxx::cli
