@@ -36,7 +36,8 @@ FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "t
             "tests/simulation/")
 # Units whose names are known to collide with those of others.
 ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compile/coming_from/",
-         "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp", "bench/replicas.cpp")
+         "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp", "bench/replicas.cpp",
+         "tests/compatibility/", "tests/integration/replicas/")
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
 PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
