@@ -36,11 +36,12 @@ bool was_overtaken_without_script(const failed_call& f) {
     const sighting& refusal = f.call.seen.back();
     const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
-        const bool may_share_keys =
-            is_key_of_script(f, r.key) || (deletes_common_key(r) && deletes_common_key(f.call)) ||
-            (r.module_command != nullptr && (!f.run.plan.is_cluster() || f.run.share_a_slot(r, f.call)));
-        return (r.batch != f.call.batch || r.number > f.call.number) && counts_as_write(r) && may_share_keys &&
-               r.started <= f.ended && std::ranges::any_of(r.seen, follows);
+        // The search for keys goes last, since it reads all calls again.
+        return (r.batch != f.call.batch || r.number > f.call.number) && counts_as_write(r) && r.started <= f.ended &&
+               std::ranges::any_of(r.seen, follows) &&
+               ((deletes_common_key(r) && deletes_common_key(f.call)) ||
+                (r.module_command != nullptr && (!f.run.plan.is_cluster() || f.run.share_a_slot(r, f.call))) ||
+                is_key_of_script(f, r.key));
     });
 }
 
