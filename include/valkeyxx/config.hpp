@@ -38,8 +38,7 @@ enum class repeat_policy : std::uint8_t {
     at_least_once,
     /// the client repeats it until it has a reply, and the server runs it only once. That includes SET and similar
     /// writes, unless they have `repeatable()`. A write whose record the server refuses fails, and has not run.
-    /// Commands
-    /// that can never have a record, such as those that block, run at most once. See docs/durable-writes.md.
+    /// Writes that can never have a record, such as those that block, run at most once. See docs/durable-writes.md.
     exactly_once,
 };
 

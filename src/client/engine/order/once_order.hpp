@@ -34,8 +34,7 @@ class once_order {
     /// The call starts. Changes nothing if it throws.
     /// @param by_key  it keeps its order with the other calls of the client
     /// @param has_record_elsewhere  its record is in another slot than its keys. If the server refuses that, the call
-    /// is
-    ///                              sent again with another record, and no later write must have overtaken it
+    ///                              is sent again with another record, and no later write must have overtaken it
     void enter(place& p, bool by_key, bool has_record_elsewhere);
     /// It has a result, or has been given up. Requires has_joined().
     void leave(place& p) noexcept;
