@@ -53,14 +53,18 @@ bool request_preparer::goes_by_channel(const request& r) const noexcept {
 }
 
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
-    if (own.once()) r.route.demands.add(demand::exactly_once);
-    if (!own.for_this_call() && !own.unconfirmed()) return true;
-    if (routing::needs_early_check(own)) {
-        if (const auto why = routing::objection_to(own, r.facts(), {.client = &engine_.settings()})) {
-            engine_.refuse(r, *why);
-            return false;
-        }
+    const auto refuses = [&] {
+        const auto why = routing::objection_to(own, r.facts(), {.client = &engine_.settings()});
+        if (why) engine_.refuse(r, *why);
+        return why.has_value();
+    };
+    if (own.once()) {
+        r.route.demands.add(demand::exactly_once);
+        // A write is judged when it gets its record.
+        if (!r.facts().info->has(command_flags::write) && refuses()) return false;
     }
+    if (!own.for_this_call() && !own.unconfirmed()) return true;
+    if (routing::needs_early_check(own) && refuses()) return false;
     r.set_own(own);
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
     if (own.has_reads() && own.reads_or(engine_.settings().reads) == read_from::primary) {
