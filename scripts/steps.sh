@@ -11,6 +11,8 @@ jobs=${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
 times=   # a file that lists how long each step took, and the remarks, if a script wants one
 current= # the process group of this step
 others=  # that of the steps beside it
+goes_on= # if set, a step that fails is added to the next variable, and the script goes on
+failed=
 
 # Some steps look for English words in what compilers and servers print, and Python reads files as the locale says.
 unset LANGUAGE "${!LC_@}"
@@ -61,7 +63,8 @@ step() {
         tail -n 60 "$log"
         what_failed "$log"
         printf '\nFAILED: step "%s" after %d s in all; its log: %s\n' "$name" "$SECONDS" "$log"
-        exit 1
+        [[ -n $goes_on ]] || exit 1
+        failed+=" \"$name\""
     fi
 }
 

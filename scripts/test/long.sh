@@ -41,6 +41,7 @@ fi
 
 # Tests often wait for servers. The other builds use that time.
 beside build_others
+goes_on=yes # One run shows all failures.
 if has release; then
     tests "release: servers" ctest --test-dir build/release -L integration -j "$((3 * jobs + 1))"
     tests "release: others" ctest --test-dir build/release -LE integration -j "$((jobs + 2))"

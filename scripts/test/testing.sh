@@ -50,7 +50,7 @@ tests() {
     local report=$PWD/$logs/${1//: /-}.xml
     rm -f "$report"
     show='tests passed' step "$1" "${in_memory[@]}" "${@:2}" "${reporting[@]}" "$report"
-    python3 -B scripts/servers/servers_summary.py "$report" --count-skipped
+    python3 -B scripts/servers/servers_summary.py "$report" --count-skipped || [[ -n $failed ]]
 }
 
 # ctest_on_server FILE SETTING OPTION...: runs ctest with a variable, NAME=VALUE, or none. It writes FILE.log and FILE.xml,
@@ -86,5 +86,6 @@ passed() {
     remarks=$(sed -En "/$remark_pattern/{s/ \(.*//;s/^/; /;p;}" "$times" | tr -d '\n')
     printf '\nwhere the time went (the sum counts steps that ran side by side twice):\n'
     sed -E "/$remark_pattern/d" "$times" | awk '{print; sum += $(NF - 1)} END {printf "  %-20s %8.1f s\n\n", "sum", sum}'
+    [[ -z $failed ]] || { echo "FAILED:$failed" && exit 1; }
     printf '%s passed in %d min %d s%s\n' "$1" "$((SECONDS / 60))" "$((SECONDS % 60))" "$remarks"
 }
