@@ -29,6 +29,11 @@ bool changes_no_data(std::span<const std::string_view> words) {
            std::ranges::any_of(names, [words](std::string_view name) { return same_word(words[0], name); });
 }
 
+// What a script has written before its error remains.
+bool runs_script(std::string_view name) {
+    return same_word(name, "EVAL") || same_word(name, "EVALSHA") || same_word(name, "FCALL");
+}
+
 }  // namespace
 }  // namespace kept_connection_detail
 
@@ -60,10 +65,10 @@ endpoint kept_connection::primary_of(const client& server) const {
 
 // The old session stays unless the new one does better.
 template <class Call>
-auto kept_connection::run_anew(client& server, const Call& call) {
+auto kept_connection::run_in_new_session(client& server, const Call& call) {
     auto made = std::make_shared<line>(line{.owner = owner_.lock(), .on = server.new_session()});
     auto reply = made->on.try_execute(call);
-    if (reply || (!line_ && is_error_reply(reply.error()))) {
+    if (reply || (is_error_reply(reply.error()) && (!line_ || reply.error().executed() == executed::yes))) {
         drop();
         made->at = primary_of(server);
         line_ = std::move(made);
@@ -74,20 +79,20 @@ auto kept_connection::run_anew(client& server, const Call& call) {
 template <class Call>
 auto kept_connection::run_call(client& server, const Call& call, bool is_repeatable) {
     leave_former_server(server);
-    if (!line_) return run_anew(server, call);
+    if (!line_) return run_in_new_session(server, call);
     auto reply = line_->on.try_execute(call);
     if (reply) return reply;
     const bool retries = settings_.retries != retry_on::nothing;
     if (reply.error() == errc::connection_lost) {
         drop();
         if ((retries && is_repeatable) || !reply.error().may_have_run()) {
-            auto again = run_anew(server, call);
+            auto again = run_in_new_session(server, call);
             // The second failure must not hide that the first attempt may have run.
             if (again || again.error().may_have_run() || !reply.error().may_have_run()) return again;
         }
     } else if ((retries || settings_.max_redirects != 0) &&
                kept_connection_detail::may_pass_in_new_session(reply.error())) {
-        return run_anew(server, call);
+        return run_in_new_session(server, call);
     }
     return reply;
 }
@@ -100,25 +105,25 @@ result<value> kept_connection::run(client& server, std::span<const std::string_v
     // A server that was restarted after SHUTDOWN must not get it again.
     const bool is_harmless = c.encoded().facts().repeatable || settings_.repeat == repeat_policy::at_least_once;
     auto reply = run_call(server, c, is_harmless && !may_end_a_node(words[0]));
-    if (reply) note_command(words, &line_->on);
+    note_command(words, reply, line_ ? &line_->on : nullptr);
     return reply;
 }
 
 result<pipeline_result> kept_connection::run(client& server, const transaction& t) {
     auto replies = run_call(server, t, settings_.repeat == repeat_policy::at_least_once);
-    if (replies) note_write(&line_->on);
+    if (replies || replies.error().may_have_run()) note_write(replies ? &line_->on : nullptr);
     return replies;
 }
 
 result<value> kept_connection::run_at(client& server, const endpoint& address, const command<value>& c) {
     if (line_ && line_->at == address) {
         auto reply = line_->on.try_execute(c);
-        if (reply) note_write(&line_->on);
+        if (reply || reply.error().may_have_run()) note_write(reply ? &line_->on : nullptr);
         if (reply || reply.error() != errc::connection_lost || reply.error().may_have_run()) return reply;
         drop();
     }
     auto reply = server.try_execute(c, on(address));
-    if (reply) note_write(nullptr);
+    if (reply || reply.error().may_have_run()) note_write(nullptr);
     return reply;
 }
 
@@ -129,7 +134,7 @@ result<value> kept_connection::wait(client& server, const command<value>& c) {
         if (reply || reply.error() != errc::connection_lost) return reply;
         drop();
     }
-    if (!has_lost_writes_) return run_anew(server, c);
+    if (!has_lost_writes_) return run_in_new_session(server, c);
     return error{errc::connection_lost,
                  "it cannot count for earlier writes, since their connection has ended: start the program "
                  "again and repeat them, or add confirmed_by to the URL"}
@@ -140,8 +145,13 @@ void kept_connection::apply(const command<value>& setting) {
     if (line_ && (!line_->has_writes || !line_->on.try_execute(setting))) drop();
 }
 
-void kept_connection::note_command(std::span<const std::string_view> words, const session* on) {
-    if (!watch_->was_read() && !kept_connection_detail::changes_no_data(words)) note_write(on);
+// After a timeout, a cancellation or a loss, the write may be on a connection that has ended.
+void kept_connection::note_command(std::span<const std::string_view> words, const result<value>& reply,
+                                   const session* on) {
+    if (watch_->was_read() || kept_connection_detail::changes_no_data(words)) return;
+    if (!reply && reply.error().may_have_run()) return note_write(nullptr);
+    if (reply || (reply.error().executed() == executed::yes && kept_connection_detail::runs_script(words[0])))
+        note_write(on);
 }
 
 void kept_connection::note_write(const session* on) {

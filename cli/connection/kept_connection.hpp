@@ -37,10 +37,10 @@ class kept_connection {
     /// The session of the last command, and its server. Both require that this command has succeeded.
     [[nodiscard]] std::shared_ptr<session> current() const { return {line_, &line_->on}; }
     [[nodiscard]] const endpoint& node() const { return line_->at; }
-    /// A write has succeeded without run(). @param on  its session; nullptr: it had none
+    /// A write may have run without run(). @param on  its session; nullptr: it had none, or that may have ended
     void note_write(const session* on);
-    /// The same for the last command, unless it changes no data.
-    void note_command(std::span<const std::string_view> words, const session* on);
+    /// The same for the last command, unless it has changed no data.
+    void note_command(std::span<const std::string_view> words, const result<value>& reply, const session* on);
     /// The next command gets a new session.
     void drop();
 
@@ -54,7 +54,7 @@ class kept_connection {
     };
 
     template <class Call>
-    auto run_anew(client& server, const Call& call);
+    auto run_in_new_session(client& server, const Call& call);
     template <class Call>
     auto run_call(client& server, const Call& call, bool is_repeatable);
     [[nodiscard]] endpoint primary_of(const client& server) const;

@@ -119,7 +119,7 @@ result<value> named_server::run(std::span<const std::string_view> words, const c
     }
     if (settings_.cluster || was_left()) {
         auto reply = link().run(c);
-        if (reply && kept != nullptr) kept->note_command(words, nullptr);
+        if (kept != nullptr) kept->note_command(words, reply, nullptr);
         return reply;
     }
     // With a target, it would not wait for a server that is starting. Of the commands about itself, a server redirects

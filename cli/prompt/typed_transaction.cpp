@@ -121,8 +121,8 @@ void typed_transaction::check_slot(server_access& servers, const command_facts& 
 result<pipeline_result> typed_transaction::send(server_access& servers) {
     if (!session_ && kept_in(servers) != nullptr) return kept_in(servers)->run(servers.routed(), queued_);
     auto done = session_ ? session_->try_execute(queued_) : client_in(servers).try_execute(queued_);
-    if (kept_connection* const kept = servers.runner().kept(); kept != nullptr && done)
-        kept->note_write(session_.get());
+    if (kept_connection* const kept = servers.runner().kept(); kept != nullptr && (done || done.error().may_have_run()))
+        kept->note_write(done ? session_.get() : nullptr);
     if (!done && done.error() != errc::transaction_conflict) unwatch();
     return done;
 }
@@ -166,7 +166,8 @@ value typed_transaction::execute_as_typed(server_access& servers) {
         if (kept != nullptr && !reply.view().is_null()) kept->note_write(session_.get());
         session_.reset();  // before its client
         return reply;
-    } catch (const exception&) {
+    } catch (const exception& failure) {
+        if (kept != nullptr && failure.error().may_have_run()) kept->note_write(nullptr);
         if (kept != nullptr) kept->drop();  // it may still be within MULTI
         session_.reset();
         throw;

@@ -101,6 +101,17 @@ TEST_F(cli_wait, fails_on_stdin_if_the_connection_of_a_write_has_ended) {
     EXPECT_THAT(run.err, HasSubstr("their connection has ended"));
 }
 
+TEST_F(cli_wait, does_not_count_a_replica_that_lacks_a_failed_write) {
+    const paused_node behind{replica};
+    const auto confirming = url_of(primary.port()) + "?confirmed_by=1&command_timeout=500ms";
+    for (const std::string write : {"SET a 1\n", "GET a\nSET a 1\n", "MULTI\nSET a 1\nEXEC\n"}) {
+        const auto run = with_input(write + "WAIT 1 50\n", {"--url", confirming});
+        EXPECT_THAT(run.err, HasSubstr("it cannot count for earlier writes")) << write << run;
+    }
+    const auto run = on_stdin("EVAL \"redis.call('SET', 'a', 1) error('late')\" 0\nRESET\nWAIT 1 50\n");
+    EXPECT_THAT(run.err, HasSubstr("it cannot count for earlier writes")) << run;
+}
+
 TEST_F(cli_wait, keeps_failing_at_the_prompt_after_the_connection_of_a_write_was_lost) {
     terminal_program user{{VALKEYXX_CLI, "--url", url}};
     user.await("> ");
