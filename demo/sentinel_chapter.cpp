@@ -52,7 +52,9 @@ void follow_sentinels(narrator& out, traces& left) {
     settings.command_timeout = std::chrono::seconds{20};
     settings.watcher = log;
     client primary{settings};
-    const auto write = [&](int number) { primary.execute(set("step:" + std::to_string(number), "done")); };
+    const auto write = [&](int number) {
+        primary.execute(set("step:" + std::to_string(number), "done").repeatable());  // nobody else writes the key
+    };
     int written = 0;
     for (; written < 300; ++written) write(written);
 

@@ -34,8 +34,8 @@ struct write {
     [[nodiscard]] std::uint16_t slot() const { return key_slot(key); }
 };
 
-/// SETs of ever new keys, all over the slots; every 5th command is an INCR of one of a few counters, which nobody may
-/// repeat unasked. One after the other, with a pause of 1 ms.
+/// SETs of ever new keys, all over the slots; every 5th command is an INCR of one of a few counters. One after the
+/// other, with a pause of 1 ms.
 class writer {
   public:
     /// Starts. The client it makes gives each command 30 s. Its keys begin with `prefix`.

@@ -54,7 +54,7 @@ struct command_facts {
     const listed_command* info = nullptr;
     std::uint16_t slot = 0;  ///< if `route` is `slot`
     key_route route = key_route::any;
-    bool repeatable = false;  ///< safe to repeat if its reply is lost: a second run has the same effect and reply
+    bool repeatable = false;  ///< may be sent again if its reply is lost: it only reads, or has allow_repeat()
     bool split : 1 = false;   ///< keys of several slots are allowed: see across_slots()
     /// For scripts: if the server rejects one of the script's commands, the script has not changed anything yet and can
     /// be retried.
@@ -133,7 +133,7 @@ class encoded_command {
     void allow_split() noexcept { facts_.split = true; }
     /// Turns an EVAL or EVAL_RO into the call of a `script` with this SHA1 digest.
     void attach_digest(std::string_view digest);
-    /// Marks the command as safe to repeat. For commands of the table, the table decides.
+    /// Allows the client to send the command again if its reply is lost. For commands of the table, the table decides.
     void allow_repeat() noexcept { facts_.repeatable = true; }
     /// For a script that changes nothing before a command that the server may reject (READONLY, NOREPLICAS): allows
     /// retries.
@@ -337,8 +337,8 @@ class [[nodiscard]] command {
     [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) && { return std::move(bounded_by(bound)); }
 
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
-    /// the client only repeats commands for which that is always true (docs/errors.md). A session repeats
-    /// only its first command. Example: `zadd("scores", 7, "ada").repeatable()`
+    /// the client by default repeats only reads (docs/errors.md). A session repeats only its first command. Example:
+    /// `zadd("scores", 7, "ada").repeatable()`
     ///
     /// If the command also has exactly_once(), with or without a name, it fails with `invalid_argument`.
     [[nodiscard]] command repeatable() const& { return command{*this}.made_repeatable(); }

@@ -30,15 +30,15 @@ class sentinel_link;
 
 /// Whether the client repeats a command whose reply was lost.
 enum class repeat_policy : std::uint8_t {
-    /// the client repeats it only if that is safe, as for GET and most SET (see docs/errors.md). Other
-    /// commands fail with `connection_lost`, and `may_have_run()` is true.
+    /// the client repeats only reads, and writes with `repeatable()` or `exactly_once()` (see docs/errors.md). Other
+    /// writes fail with `connection_lost`, and `may_have_run()` is true.
     at_most_once,
-    /// the client repeats it even if that is not safe, so a counter may count twice. In a session, it repeats only the
-    /// first command.
+    /// the client repeats writes too, so a counter may count twice, and a SET may undo the write of another client. In
+    /// a session, it repeats only the first command.
     at_least_once,
-    /// the client repeats it until it has a reply, and the server runs it only once. That includes SET and similar
-    /// writes, unless they have `repeatable()`. A write whose record the server refuses fails, and has not run.
-    /// Writes that can never have a record, such as those that block, run at most once. See docs/durable-writes.md.
+    /// the client repeats it until it has a reply, and the server runs it only once, unless it has `repeatable()`. A
+    /// write whose record the server refuses fails, and has not run. Writes that can never have a record, such as
+    /// those that block, run at most once. See docs/durable-writes.md.
     exactly_once,
 };
 

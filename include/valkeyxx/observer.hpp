@@ -149,7 +149,7 @@ class observer {
     /// A node has redirected a command to another node.
     virtual void redirected(redirect_kind /*kind*/, std::uint16_t /*slot*/, const endpoint& /*from*/,
                             const endpoint& /*to*/) {}
-    /// A command will be retried. It was rejected, or lost without having run, or is safe to repeat.
+    /// A command will be retried. It was rejected, or lost without having run, or may run a second time.
     virtual void retried(std::string_view /*command*/, std::string_view /*reason*/) {}
 
     /// Whether the client calls command_ended(), for which it reads the clock twice per command. Called once, when the

@@ -71,9 +71,9 @@ command<void> watch(const strings& keys);
 /// Watches the keys, which must be in one slot. Then calls `build(session&, transaction&)`, which reads in the session
 /// and fills the transaction, and runs the transaction. If a watched key has changed in the meantime, it starts again
 /// with a new session. It also does so after a redirect, a lost connection or another temporary failure, unless
-/// something may have run that is not safe to repeat. What `build` writes in the session is written again by each
-/// attempt. An empty transaction is not sent; its result is empty. The result is that of the last attempt, so `build`
-/// should forget the handles of earlier ones.
+/// a write may have run. What `build` writes in the session is written again by each attempt. An empty transaction is
+/// not sent; its result is empty. The result is that of the last attempt, so `build` should forget the handles of
+/// earlier ones.
 ///
 /// Errors: `transaction_conflict` after the last attempt; `timed_out` if temporary failures last for
 /// `config::command_timeout`; `cross_slot` if other keys are in other slots; errors of the transaction and of commands

@@ -33,8 +33,8 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
 /// connection that ordinary commands share. The whole transaction follows redirects.
 ///
 /// If the connection breaks before EXEC was sent, nothing has run, and the client retries. If it breaks later, the
-/// client retries only a transaction that is safe to repeat (docs/errors.md); others fail, and
-/// `may_have_run()` is true.
+/// client retries only a transaction that only reads, or that has repeatable() or exactly_once() (docs/errors.md);
+/// others fail, and `may_have_run()` is true.
 ///
 /// If the server refuses to queue a command, no command runs. A command that fails when it runs (WRONGTYPE) does not
 /// undo the others. Source: https://valkey.io/topics/transactions
@@ -92,7 +92,6 @@ class transaction {
     std::vector<entry> entries_;
     std::uint32_t sent_ = 0;  // how many of them are sent
     detail::call_options options_;
-    std::uint8_t stage_ = 0;           // state of routing::repeat_rule
     bool has_writes_ = false;          // to which config::confirmed_by applies
     bool has_once_ = false;            // a command has exactly_once()
     bool needs_primary_ = false;       // a command has at_most_stale() or read(read_from::primary)

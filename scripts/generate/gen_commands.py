@@ -28,68 +28,23 @@ TABLE_FILE = os.path.join(ROOT, "src", "command_core", "table.gen.inc")
 SKIPPED = 77
 
 # ---------------------------------------------------------------------------------------------------------------------
-# What the server does not say: whether a command whose reply was lost may be sent again.
-#
-# The question is: after "run, reply lost, run again", are data AND reply what one run at the later moment gives?
-# Whatever is not clearly so is not last_write_wins. Commands flagged `readonly` are read_only without being listed.
-# A command flagged `write` that is in no list stops the generator: someone has to decide.
+# What the server does not say.
 
-REPEAT = {
-    # The second run overwrites the first with the same, and the reply carries no trace of the first.
-    # Relative times to live count from the later run, which is a moment at which the one run could have happened.
-    # EXPIRE and its kin answer 0 in place of 1 on the second run if the key is gone by then: see SHORT_TIMES.
-    # SORT and GEORADIUS are reads unless they store.
-    "last_write_wins": """
-        SET SETEX PSETEX MSET HMSET SETRANGE
-        EXPIRE PEXPIRE GETEX MSETEX HEXPIRE HPEXPIRE HGETEX HSETEX
-        SORT GEORADIUS GEORADIUSBYMEMBER
-        ACL|LOAD ACL|SAVE ACL|LOG CONFIG|SET CONFIG|RESETSTAT CONFIG|REWRITE MEMORY|PURGE
-        SCRIPT|LOAD SCRIPT|FLUSH SLOWLOG|RESET COMMANDLOG|RESET""",
-
-    # The data end up the same, but the second reply tells of the second run: a count of what was new or removed, an
-    # old value, an error that it is there already (or gone). SADD, HSET, ZADD and DEL are here for their counts.
-    # The ...STORE commands, BITOP, COPY, PFMERGE may have their destination among their sources.
-    # LSET addresses by an index that somebody's push may have shifted in between.
-    "checked": """
-        EXPIREAT PEXPIREAT HEXPIREAT HPEXPIREAT
-        SETNX HSETNX MSETNX GETSET GETDEL SETBIT DELIFEQ HGETDEL HPERSIST
-        DEL UNLINK PERSIST RENAME RENAMENX MOVE COPY RESTORE RESTORE-ASKING
-        HSET HDEL SADD SREM SMOVE ZADD ZREM ZREMRANGEBYSCORE ZREMRANGEBYLEX GEOADD PFADD PFMERGE LSET
-        BITOP SDIFFSTORE SINTERSTORE SUNIONSTORE ZDIFFSTORE ZINTERSTORE ZUNIONSTORE ZRANGESTORE GEOSEARCHSTORE
-        XACK XDEL XTRIM XSETID XGROUP|CREATE XGROUP|CREATECONSUMER XGROUP|DELCONSUMER XGROUP|DESTROY XGROUP|SETID
-        ACL|DELUSER ACL|SETUSER FUNCTION|DELETE FUNCTION|LOAD FUNCTION|RESTORE LATENCY|RESET""",
-
-    # Every run takes effect once more: counts on, adds or takes another element, delivers again.
-    # LTRIM, LREM and ZREMRANGEBYRANK count positions or matches in what the first run left.
-    "accumulating": """
-        INCR INCRBY INCRBYFLOAT DECR DECRBY HINCRBY HINCRBYFLOAT ZINCRBY APPEND BITFIELD
-        LPUSH LPUSHX RPUSH RPUSHX LINSERT LPOP RPOP LMPOP LMOVE RPOPLPUSH LTRIM LREM
-        BLPOP BRPOP BLMPOP BLMOVE BRPOPLPUSH
-        SPOP ZPOPMIN ZPOPMAX ZMPOP BZPOPMIN BZPOPMAX BZMPOP ZREMRANGEBYRANK
-        XADD XREADGROUP XCLAIM XAUTOCLAIM SWAPDB PUBLISH SPUBLISH""",
-
-    # What a script, a transaction or a move between servers does is not ours to know. The flushes would be repeatable
-    # by the letter, but a late second one also takes what others have written since the first.
-    # All that has neither a flag nor a list lands here too: what belongs to one connection (MULTI, WATCH, SELECT,
-    # SUBSCRIBE, WAIT ...) and administration.
-    "never": "EVAL EVALSHA FCALL EXEC MIGRATE FLUSHALL FLUSHDB FUNCTION|FLUSH CLUSTER|FLUSHSLOT PFDEBUG",
-
-    # Only look, but carry no `readonly` flag since they touch no keys.
-    "read_only": """
-        ACL|CAT ACL|DRYRUN ACL|GENPASS ACL|GETUSER ACL|HELP ACL|LIST ACL|USERS ACL|WHOAMI
-        CLIENT|GETNAME CLIENT|GETREDIR CLIENT|HELP CLIENT|ID CLIENT|INFO CLIENT|LIST CLIENT|TRACKINGINFO
-        CLUSTER|COUNT-FAILURE-REPORTS CLUSTER|COUNTKEYSINSLOT CLUSTER|GETKEYSINSLOT CLUSTER|GETSLOTMIGRATIONS
-        CLUSTER|HELP CLUSTER|INFO
-        CLUSTER|KEYSLOT CLUSTER|LINKS CLUSTER|MYID CLUSTER|MYSHARDID CLUSTER|NODES CLUSTER|REPLICAS CLUSTER|SHARDS
-        CLUSTER|SLAVES CLUSTER|SLOT-STATS CLUSTER|SLOTS
-        COMMAND COMMAND|COUNT COMMAND|DOCS COMMAND|GETKEYS COMMAND|GETKEYSANDFLAGS COMMAND|HELP COMMAND|INFO
-        COMMAND|LIST COMMANDLOG|GET COMMANDLOG|HELP COMMANDLOG|LEN CONFIG|GET CONFIG|HELP ECHO
-        FUNCTION|DUMP FUNCTION|HELP FUNCTION|LIST FUNCTION|STATS INFO LASTSAVE
-        LATENCY|DOCTOR LATENCY|GRAPH LATENCY|HELP LATENCY|HISTOGRAM LATENCY|HISTORY LATENCY|LATEST
-        MEMORY|DOCTOR MEMORY|HELP MEMORY|MALLOC-STATS MEMORY|STATS MODULE|HELP MODULE|LIST OBJECT|HELP PING
-        PUBSUB|CHANNELS PUBSUB|HELP PUBSUB|NUMPAT PUBSUB|NUMSUB PUBSUB|SHARDCHANNELS PUBSUB|SHARDNUMSUB ROLE
-        SCRIPT|EXISTS SCRIPT|HELP SCRIPT|SHOW SLOWLOG|GET SLOWLOG|HELP SLOWLOG|LEN TIME XGROUP|HELP XINFO|HELP""",
-}
+# These change nothing, so they are sent again if their reply is lost. They lack the flag `readonly`, since they touch no keys.
+ONLY_LOOK = """
+    ACL|CAT ACL|DRYRUN ACL|GENPASS ACL|GETUSER ACL|HELP ACL|LIST ACL|USERS ACL|WHOAMI
+    CLIENT|GETNAME CLIENT|GETREDIR CLIENT|HELP CLIENT|ID CLIENT|INFO CLIENT|LIST CLIENT|TRACKINGINFO
+    CLUSTER|COUNT-FAILURE-REPORTS CLUSTER|COUNTKEYSINSLOT CLUSTER|GETKEYSINSLOT CLUSTER|GETSLOTMIGRATIONS
+    CLUSTER|HELP CLUSTER|INFO
+    CLUSTER|KEYSLOT CLUSTER|LINKS CLUSTER|MYID CLUSTER|MYSHARDID CLUSTER|NODES CLUSTER|REPLICAS CLUSTER|SHARDS
+    CLUSTER|SLAVES CLUSTER|SLOT-STATS CLUSTER|SLOTS
+    COMMAND COMMAND|COUNT COMMAND|DOCS COMMAND|GETKEYS COMMAND|GETKEYSANDFLAGS COMMAND|HELP COMMAND|INFO
+    COMMAND|LIST COMMANDLOG|GET COMMANDLOG|HELP COMMANDLOG|LEN CONFIG|GET CONFIG|HELP ECHO
+    FUNCTION|DUMP FUNCTION|HELP FUNCTION|LIST FUNCTION|STATS INFO LASTSAVE
+    LATENCY|DOCTOR LATENCY|GRAPH LATENCY|HELP LATENCY|HISTOGRAM LATENCY|HISTORY LATENCY|LATEST
+    MEMORY|DOCTOR MEMORY|HELP MEMORY|MALLOC-STATS MEMORY|STATS MODULE|HELP MODULE|LIST OBJECT|HELP PING
+    PUBSUB|CHANNELS PUBSUB|HELP PUBSUB|NUMPAT PUBSUB|NUMSUB PUBSUB|SHARDCHANNELS PUBSUB|SHARDNUMSUB ROLE
+    SCRIPT|EXISTS SCRIPT|HELP SCRIPT|SHOW SLOWLOG|GET SLOWLOG|HELP SLOWLOG|LEN TIME XGROUP|HELP XINFO|HELP""".split()
 
 # What a command does to the connection it is sent on. Commands flagged `blocking` have it to themselves while they wait.
 # WAIT and WAITAOF are about what was written on it before. What others on the same connection do not notice, such as a
@@ -100,33 +55,6 @@ BINDS = """
 BREAKS = """
     SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE MONITOR QUIT SYNC PSYNC REPLCONF
     CLIENT|REPLY CLUSTER|SYNCSLOTS SCRIPT|DEBUG""".split()
-
-# The options with which a last_write_wins command stays one, and the index in the request at which options begin. Any
-# other word that is no number makes it "checked": NX and STORE, but also an option of a newer server.
-# A name with ":" is followed by a text. The third number is the size of the items of a list that is no option: it
-# follows FIELDS and its length, or begins the request.
-HARMLESS_OPTIONS = {
-    "SET": ("EX PX EXAT PXAT KEEPTTL", 3),
-    "MSETEX": ("EX PX EXAT PXAT KEEPTTL", 1, 2),
-    "HSETEX": ("EX PX EXAT PXAT KEEPTTL", 2, 2),
-    "EXPIRE": ("", 3),
-    "PEXPIRE": ("", 3),
-    "HEXPIRE": ("", 3, 1),
-    "HPEXPIRE": ("", 3, 1),
-    # With a time, the first run answers the value, the second nil, if the time is over by then.
-    "GETEX": ("PERSIST", 2),
-    "HGETEX": ("PERSIST", 2, 1),
-    "SORT": ("BY: GET: LIMIT ASC DESC ALPHA", 2),
-    "GEORADIUS": ("WITHCOORD WITHDIST WITHHASH COUNT ANY ASC DESC", 6),
-    "GEORADIUSBYMEMBER": ("WITHCOORD WITHDIST WITHHASH COUNT ANY ASC DESC", 5),
-    "ACL|LOG": ("RESET", 2),
-    "SCRIPT|FLUSH": ("ASYNC SYNC", 2),
-}
-# Those that take any number of arguments, none of which is an option.
-WITHOUT_OPTIONS = "MSET HMSET CONFIG|SET".split()
-
-# Commands with a relative time that makes them "checked" if it is short: where it stands, its unit.
-SHORT_TIMES = {"EXPIRE": (2, 1), "PEXPIRE": (2, 1000), "HEXPIRE": (2, 1), "HPEXPIRE": (2, 1000)}
 
 # ---------------------------------------------------------------------------------------------------------------------
 # The server's words, and ours where a C++ keyword or a clearer name is in the way. An unknown word stops the generator.
@@ -314,18 +242,6 @@ class Command:
         self.has_subcommands = bool(entry[9])
         self.since = doc["since"]
 
-    def repeat(self):
-        listed = [c for c, names in REPEAT.items() if self.key in names.split()]
-        if len(listed) > 1:
-            raise Problem(f"{self.key} is in two lists of REPEAT: {listed}")
-        if listed:
-            return listed[0]
-        if "readonly" in self.flags:
-            return "read_only"
-        if "write" in self.flags:
-            raise Problem(f"{self.key} writes: decide whether it may be repeated, and add it to a list of REPEAT")
-        return "never"
-
     def handling(self):
         if self.key in BINDS:
             return "binds"
@@ -340,7 +256,8 @@ class Command:
                  f'.since = "{self.since}"', f'.words = {len(self.words)}', f'.arity = {self.arity}']
         if self.has_subcommands:
             parts.append(".has_subcommands = true")
-        parts.append(f".repeat = repeatable::{self.repeat()}")
+        if "readonly" in self.flags or self.key in ONLY_LOOK:
+            parts.append(".changes_nothing = true")
         if self.handling() != "ordinary":
             parts.append(f".how = handling::{self.handling()}")
         if self.flags:
@@ -351,12 +268,6 @@ class Command:
             parts.append(f".request = request_policy::{self.request_policy}")
         if self.response_policy:
             parts.append(f".response = response_policy::{self.response_policy}")
-        if self.key in HARMLESS_OPTIONS:
-            words, start, item = (*HARMLESS_OPTIONS[self.key], 0)[:3]
-            time = "".join(f", {n}" for n in SHORT_TIMES.get(self.key, ()))
-            parts.append(f'.harmless = {{"{words}", {start}, {item}{time}}}')
-        elif self.repeat() == "last_write_wins" and self.arity < 0 and self.key not in WITHOUT_OPTIONS:
-            raise Problem(f"{self.key} may be repeated: list it in HARMLESS_OPTIONS or WITHOUT_OPTIONS")
         lines = wrapped(parts)
         if self.keys:
             lines[-1] += ","
@@ -441,7 +352,7 @@ enum class command_id : std::uint16_t {{
 
 def render_table(version, newer, entries):
     return f"""// What Valkey {version} says of its commands (COMMAND, COMMAND DOCS), what {newer} says of those that are newer,
-// and which of them may be repeated.
+// and which of them change nothing.
 // Generated by scripts/generate/gen_commands.py; do not edit. Included by table.cpp, which supplies the short names used here.
 
 constexpr std::string_view server_version = "{version}";
@@ -476,8 +387,7 @@ def main():
 
     entries = sorted([Entry.of_command(c) for c in commands] + later, key=lambda e: e.id)
     names = {e.key for e in entries}
-    listed = [n for text in REPEAT.values() for n in text.split()] + list(HARMLESS_OPTIONS) + WITHOUT_OPTIONS
-    for name in listed + BINDS + BREAKS:
+    for name in ONLY_LOOK + BINDS + BREAKS:
         if name not in names:
             raise Problem(f"{name} is listed in this generator, but the servers have no such command")
 

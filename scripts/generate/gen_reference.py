@@ -33,8 +33,8 @@ to run them, and how to run the [commands that have no function](../../../script
 
 In the signatures, an `argument` is text, a number or [another type](../../types.md). `Encoded` is bytes or a type with a codec.
 `strings` is a text, a number, a braced list or any range;
-`string_pairs` may also be a map. "Not repeated if its reply is lost" describes the
-[default](../../errors.md), `repeat=at_most_once`."""
+`string_pairs` may also be a map. By default, only commands that change nothing are
+[repeated if their reply is lost](../../errors.md#handle-a-lost-reply)."""
 
 
 class Problem(Exception):

@@ -25,11 +25,12 @@ std::size_t blocking_time_at(const listed_command& command, std::span<const std:
     switch (command.id) {
         case command_id::blpop:
         case command_id::brpop:
-        case command_id::blmove:
-        case command_id::brpoplpush:
         case command_id::bzpopmin:
         case command_id::bzpopmax:
             return words.size() - 1;
+        case command_id::blmove:
+        case command_id::brpoplpush:  // options of a newer server would follow
+            return static_cast<std::size_t>(command.arity) - 1;
         case command_id::blmpop:
         case command_id::bzmpop:
             return 1;

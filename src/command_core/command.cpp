@@ -83,13 +83,9 @@ constexpr auto key_headers = [] {
     return out;
 }
 
-bool may_repeat(repeatable r) noexcept {
-    return r == repeatable::read_only || r == repeatable::last_write_wins;
-}
-
-// Whether the options allow a repeat. `args` does not include the words of the name.
-bool may_repeat_with(const listed_command& info, std::span<const std::string_view> args) {
-    return !repeat_depends_on_arguments(info) || may_repeat(repeat_class(info, args, info.words));
+// For XREAD, `$` means what is added from now on: a second run would miss what has arrived since the first one.
+bool may_repeat(const listed_command& info, std::span<const std::string_view> args) noexcept {
+    return info.changes_nothing && (info.id != command_id::xread || std::ranges::find(args, "$") == args.end());
 }
 
 // Whether the reply may be cached. The table decides, since earlier options have changed `how`.
@@ -118,7 +114,7 @@ encoded_command::encoded_command(command_id id, std::span<const std::string_view
     } else {
         set_keys(args, where);
     }
-    facts_.repeatable = may_repeat(info.repeat) && may_repeat_with(info, args);
+    facts_.repeatable = may_repeat(info, args);
 }
 
 encoded_command::encoded_command(command_id id, std::span<const std::string_view> args,
@@ -129,7 +125,7 @@ encoded_command::encoded_command(command_id id, std::span<const std::string_view
 
 encoded_command::encoded_command(command_id id, const detail::shared_script& code,
                                  std::span<const std::string_view> its_keys, std::span<const std::string_view> args)
-    : facts_{.info = &info_of(id), .repeatable = may_repeat(info_of(id).repeat), .how = handling::script} {
+    : facts_{.info = &info_of(id), .repeatable = info_of(id).changes_nothing, .how = handling::script} {
     const listed_command& sent = info_of(id == command_id::eval_ro ? command_id::evalsha_ro : command_id::evalsha);
     std::array<char, resp::max_integer_size> digits;
     const std::array<std::string_view, 2> first{code.digest(),
@@ -145,8 +141,7 @@ encoded_command::encoded_command(command_id id, const detail::shared_script& cod
 }
 
 encoded_command::encoded_command(command_id id, std::string_view key)
-    // The key is the only argument, so there are no options that could forbid a repeat.
-    : facts_{.info = &info_of(id), .route = key_route::slot, .repeatable = may_repeat(info_of(id).repeat)} {
+    : facts_{.info = &info_of(id), .route = key_route::slot, .repeatable = info_of(id).changes_nothing} {
     const std::string_view head = facts_.info->head;
     if (head.size() < 8 || head.size() > longest_short_head || key.size() > longest_short_key) [[unlikely]] {
         encode_with_any_key(key);
@@ -219,7 +214,7 @@ void encoded_command::set_facts(std::span<const std::string_view> words) {
         return;
     }
     facts_.how = facts_.info->how;
-    facts_.repeatable = may_repeat(repeat_class(*facts_.info, words));
+    facts_.repeatable = may_repeat(*facts_.info, words);
     set_keys_by_table(words);
 }
 

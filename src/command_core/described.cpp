@@ -140,8 +140,7 @@ bool described_command::read_entry(reply_view entry) {
     info_.flags = set_of<command_flags>(flag_names, entry[2]);
     if (is_older) info_.flags = info_.flags | command_flags::module;  // they do not tell
     // For a module, `readonly` only says that no key changes: FT.CURSOR READ has it, and moves its cursor.
-    const bool changes_nothing = info_.has(command_flags::readonly) && !info_.has(command_flags::module);
-    info_.repeat = changes_nothing ? repeatable::read_only : repeatable::never;
+    info_.changes_nothing = info_.has(command_flags::readonly) && !info_.has(command_flags::module);
     if (info_.has(command_flags::blocking)) info_.how = handling::blocks;
     if (is_older) {
         info_.reach = reach_of_described(info_, false);

@@ -22,12 +22,10 @@ struct module_command {
     std::string_view name;
     std::int8_t arity;
     command_flags flags = command_flags::readonly;
-    repeatable repeat = repeatable::read_only;
     key_extent keys = key_extent::range(0, 1, 0);  ///< from the first argument on
 };
 
 inline constexpr auto module_commands = [] {
-    using enum repeatable;
     constexpr auto reads = command_flags::readonly;
     constexpr auto writes = command_flags::write;
     constexpr auto grows = command_flags::write | command_flags::denyoom;
@@ -35,44 +33,43 @@ inline constexpr auto module_commands = [] {
     // out: servers differ in the keys that they declare for them, so `raw` calls ask the server.
     constexpr auto any_key = command_flags::module;
     return std::to_array<module_command>({
-        {"BF.ADD", 3, grows, checked},
+        {"BF.ADD", 3, grows},
         {"BF.CARD", 2},
         {"BF.EXISTS", 3},
         {"BF.INFO", -2},
-        {"BF.INSERT", -2, grows, checked},
-        {"BF.MADD", -3, grows, checked},
+        {"BF.INSERT", -2, grows},
+        {"BF.MADD", -3, grows},
         {"BF.MEXISTS", -3},
-        {"BF.RESERVE", -4, grows, checked},
+        {"BF.RESERVE", -4, grows},
 
         {"FT._LIST", 1, reads | any_key},
-        {"FT.CREATE", -2, grows | any_key, checked},
-        {"FT.DROPINDEX", -2, writes | any_key, checked},
+        {"FT.CREATE", -2, grows | any_key},
+        {"FT.DROPINDEX", -2, writes | any_key},
         {"FT.INFO", -2, reads | any_key},
         {"FT.SEARCH", -3, reads | any_key},
 
-        // A path may select other values after the first run, as `$.list[0]` does after JSON.DEL.
-        {"JSON.ARRAPPEND", -4, grows, accumulating},
+        {"JSON.ARRAPPEND", -4, grows},
         {"JSON.ARRINDEX", -4},
-        {"JSON.ARRINSERT", -5, grows, accumulating},
+        {"JSON.ARRINSERT", -5, grows},
         {"JSON.ARRLEN", -2},
-        {"JSON.ARRPOP", -2, writes, accumulating},
-        {"JSON.ARRTRIM", 5, writes, accumulating},
-        {"JSON.CLEAR", -2, writes, accumulating},
-        {"JSON.DEL", -2, writes, accumulating},
+        {"JSON.ARRPOP", -2, writes},
+        {"JSON.ARRTRIM", 5, writes},
+        {"JSON.CLEAR", -2, writes},
+        {"JSON.DEL", -2, writes},
         {"JSON.GET", -2},
-        {"JSON.MGET", -3, reads, read_only, key_extent::range(-2, 1, 0)},
-        {"JSON.MSET", -4, grows, accumulating, key_extent::range(-3, 3, 0)},
-        {"JSON.NUMINCRBY", 4, writes, accumulating},
-        {"JSON.NUMMULTBY", 4, writes, accumulating},
+        {"JSON.MGET", -3, reads, key_extent::range(-2, 1, 0)},
+        {"JSON.MSET", -4, grows, key_extent::range(-3, 3, 0)},
+        {"JSON.NUMINCRBY", 4, writes},
+        {"JSON.NUMMULTBY", 4, writes},
         {"JSON.OBJKEYS", -2},
         {"JSON.OBJLEN", -2},
-        {"JSON.SET", -4, grows, last_write_wins},  // see repeat_class()
-        {"JSON.STRAPPEND", -3, grows, accumulating},
+        {"JSON.SET", -4, grows},
+        {"JSON.STRAPPEND", -3, grows},
         {"JSON.STRLEN", -2},
-        {"JSON.TOGGLE", -2, grows, accumulating},
+        {"JSON.TOGGLE", -2, grows},
         {"JSON.TYPE", -2},
 
-        {"VADD", -5, grows, checked},
+        {"VADD", -5, grows},
         {"VCARD", 2},
         {"VDIM", 2},
         {"VEMB", -3},
@@ -80,8 +77,8 @@ inline constexpr auto module_commands = [] {
         {"VINFO", 2},
         {"VISMEMBER", 3},
         {"VRANDMEMBER", -2},
-        {"VREM", 3, writes, checked},
-        {"VSETATTR", 4, writes, last_write_wins},
+        {"VREM", 3, writes},
+        {"VSETATTR", 4, writes},
         {"VSIM", -4},
     });
 }();

@@ -3,12 +3,9 @@
 
 #include <algorithm>
 #include <cassert>
-#include <optional>
-#include <utility>
 
 #include "command_core/module_table.hpp"
 #include "command_core/reach_table.hpp"
-#include "resp/number.hpp"
 
 namespace valkeyxx {
 
@@ -49,12 +46,11 @@ constexpr listed_command module_entry(std::size_t row) {
                          .head = module_heads[row].data(),
                          .words = 1,
                          .arity = command.arity,
-                         .repeat = command.repeat,
+                         .changes_nothing = has(command.flags, flag::readonly),
                          .flags = command.flags};
     if (!entry.has(flag::module)) {
         entry.keys = {key_spec{at(1), command.keys, entry.has(flag::write) ? key::read_write : key::read_only}};
     }
-    if (entry.id == module_id("JSON.SET")) entry.harmless.from = 4;  // NX and XX are not
     if (entry.id == module_id("VRANDMEMBER")) entry.tips = command_tips::nondeterministic_output;
     if (entry.id == module_id("JSON.NUMINCRBY") || entry.id == module_id("JSON.NUMMULTBY"))
         entry.hint = [](std::string_view) { return detail::reply_hint{.rounded_numbers = true}; };
@@ -133,53 +129,6 @@ const listed_command* search_table(std::uint32_t hash, std::string_view first, s
     return nullptr;
 }
 
-std::optional<std::int64_t> integer_in(std::string_view word) noexcept {
-    const bool begins_as_one = !word.empty() && (word[0] == '-' || (word[0] >= '0' && word[0] <= '9'));
-    return begins_as_one ? resp::parse_integer(word) : std::nullopt;
-}
-
-// A text that is not a number counts as short. The server will refuse it.
-bool is_short(std::string_view time, std::int64_t per_second) noexcept {
-    return integer_in(time).value_or(0) < short_life_seconds * per_second;
-}
-
-// The number of words from the first of `rest` to the next option; 0: it is not harmless.
-std::size_t harmless_words(std::span<const std::string_view> rest, std::string_view names) noexcept {
-    if (integer_in(rest.front())) return 1;
-    while (!names.empty()) {
-        const std::string_view name = names.substr(0, names.find(' '));
-        const bool has_text = name.ends_with(':');
-        if (same_word(name.substr(0, name.size() - (has_text ? 1 : 0)), rest.front())) return has_text ? 2 : 1;
-        names.remove_prefix(std::min(name.size() + 1, names.size()));
-    }
-    return 0;
-}
-
-// The same for a list, whose length is the first of `rest`.
-std::size_t words_of_list(std::span<const std::string_view> rest, std::size_t per_item) noexcept {
-    const std::int64_t items = integer_in(rest.front()).value_or(-1);
-    if (items < 0 || static_cast<std::uint64_t>(items) > (rest.size() - 1) / per_item) return 0;
-    return 1 + static_cast<std::size_t>(items) * per_item;
-}
-
-bool are_harmless(std::span<const std::string_view> rest, const harmless_options& harmless) noexcept {
-    for (bool at_list = harmless.from == 1; !rest.empty();) {
-        const bool before_list = !at_list && harmless.per_item != 0 && same_word(rest.front(), "FIELDS");
-        const std::size_t taken = before_list ? 1
-                                  : at_list   ? words_of_list(rest, harmless.per_item)
-                                              : harmless_words(rest, harmless.words);
-        if (taken == 0) return false;
-        rest = rest.subspan(std::min(taken, rest.size()));
-        at_list = before_list;
-    }
-    return true;
-}
-
-// With a filter or a recursive search, what a JSON path selects depends on the values that a write replaces.
-bool depends_on_values(std::string_view path) noexcept {
-    return path.find_first_of("?(") != std::string_view::npos || path.find("..") != std::string_view::npos;
-}
-
 }  // namespace
 
 constinit const listed_command* const detail::command_entries = entries.data();
@@ -242,27 +191,6 @@ std::string request_name(const listed_command& command, std::string_view bytes) 
     // *N\r\n$L\r\nNAME\r\n
     const auto start = bytes.find("\r\n", bytes.find('$')) + 2;
     return std::string{bytes.substr(start, bytes.find("\r\n", start) - start)};
-}
-
-repeatable repeat_class(const listed_command& command, std::span<const std::string_view> args,
-                        std::size_t first) noexcept {
-    // `$` means what is added from now on: a second run would miss what has arrived since the first one.
-    if (command.id == command_id::xread) {
-        return std::find(args.begin(), args.end(), "$") != args.end() ? repeatable::checked : command.repeat;
-    }
-    // Further words are options of a newer server.
-    if (command.repeat == repeatable::last_write_wins && command.arity > 0 &&
-        std::cmp_greater(first + args.size(), command.arity))
-        return repeatable::checked;
-    const harmless_options& harmless = command.harmless;
-    if (harmless.from == 0) return command.repeat;
-    if (command.id == module_id("JSON.SET") && first + args.size() > 2 && depends_on_values(args[2 - first])) {
-        return repeatable::accumulating;
-    }
-    const bool has_time = harmless.time_at != 0 && harmless.time_at >= first && harmless.time_at < first + args.size();
-    if (has_time && is_short(args[harmless.time_at - first], harmless.per_second)) return repeatable::checked;
-    const auto options = args.subspan(std::min(std::max<std::size_t>(harmless.from, first) - first, args.size()));
-    return are_harmless(options, harmless) ? command.repeat : repeatable::checked;
 }
 
 }  // namespace valkeyxx

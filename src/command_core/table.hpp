@@ -124,15 +124,6 @@ enum class command_reach : std::uint8_t {
     undecided,       ///< no command of the table has this
 };
 
-/// May a command be sent again when its reply was lost and it may have run?
-enum class repeatable : std::uint8_t {
-    read_only,        ///< changes nothing
-    last_write_wins,  ///< a second run leaves the data and the reply that a single run at that time would
-    checked,       ///< the same data, but the reply shows the second run: DEL returns 0, SETNX false, RENAME an error
-    accumulating,  ///< a second run takes effect again: INCR, LPUSH, SPOP, PUBLISH
-    never,         ///< effect unknown (a script), bound to its connection (MULTI), or too far-reaching (FLUSHALL)
-};
-
 /// Where the search for keys begins.
 struct key_begin {
     enum class kind : std::uint8_t { unknown, index, keyword };
@@ -193,19 +184,6 @@ class key_spec_list {
     std::uint8_t size_ = 0;
 };
 
-/// The options with which a `last_write_wins` command stays one. With any other, it is `checked`: SET with NX, but also
-/// with an option that only a newer server knows. Numbers are no options.
-struct harmless_options {
-    std::string_view words{};  ///< upper case, one space between; a word that ends with ':' is followed by a text
-    std::uint8_t from = 0;     ///< the first position in the request where an option may be; 0: it has no options
-    /// The words of each item of a list that begins with its length, after FIELDS or at position 1; 0: there is none.
-    std::uint8_t per_item = 0;
-    std::uint8_t time_at = 0;      ///< position of a relative time that must not be short; 0: there is none
-    std::uint16_t per_second = 1;  ///< units of that time per second
-};
-/// If a command sets a shorter lifetime, the key may have expired before the command is repeated.
-inline constexpr std::int64_t short_life_seconds = 600;
-
 /// One command or subcommand.
 struct listed_command {
     command_id id = command_id::raw;
@@ -215,14 +193,13 @@ struct listed_command {
     std::uint8_t words = 0;        ///< 1, or 2 for a subcommand
     std::int8_t arity = 0;         ///< number of words of a request, including the name; negative: the minimum
     bool has_subcommands = false;  ///< CLUSTER, CLIENT ...
-    repeatable repeat = repeatable::never;  ///< ignores options: see `repeat_class`
+    bool changes_nothing = false;  ///< GET, but also PING and INFO, which lack the flag `readonly`
     handling how = handling::ordinary;
     command_flags flags = command_flags::none;
     command_tips tips = command_tips::none;
     request_policy request = request_policy::none;
     response_policy response = response_policy::none;
     command_reach reach = command_reach::keys;
-    harmless_options harmless{};
     key_spec_list keys{};
     detail::reply_hint (*hint)(std::string_view request) = nullptr;  ///< for the decoder; most commands have none
 
@@ -232,14 +209,14 @@ struct listed_command {
     [[nodiscard]] constexpr bool reads_at_primary() const noexcept {
         return reach == command_reach::cursor || reach == command_reach::unreplicated;
     }
-    /// Whether a request with this number of words, including the name, can be valid.
+    /// Whether a request with this number of words, including the name, can be valid. There is no upper limit, since a
+    /// newer server may have more options than the table knows.
     [[nodiscard]] constexpr bool takes(std::size_t words_sent) const noexcept {
-        return arity >= 0 ? words_sent == static_cast<std::size_t>(arity)
-                          : words_sent >= static_cast<std::size_t>(-arity);
+        return words_sent >= static_cast<std::size_t>(arity < 0 ? -arity : arity);
     }
 };
 
-/// The entry of a command. The entry of `raw` has no name, no flags and no key specs, and is never repeatable. O(1).
+/// The entry of a command. The entry of `raw` has no name, no flags and no key specs. O(1).
 inline const listed_command& info_of(command_id id) noexcept;
 
 /// The entry for the first two words of a request, in any case; nullptr if the table does not contain the command.
@@ -264,11 +241,6 @@ std::span<const listed_command> command_table() noexcept;
 std::string_view table_version() noexcept;
 std::string_view newer_table_version() noexcept;
 
-/// Whether repeat_class() can differ from `command.repeat`.
-inline bool repeat_depends_on_arguments(const listed_command& command) noexcept {
-    return command.harmless.from != 0 || command.id == command_id::xread;
-}
-
 /// WAIT and WAITAOF. They count for the writes of their connection, which only a session has to itself.
 inline bool counts_replicas(const listed_command& command) noexcept {
     return command.id == command_id::wait || command.id == command_id::waitaof;
@@ -278,11 +250,6 @@ inline bool counts_replicas(const listed_command& command) noexcept {
 inline constexpr const char* wait_needs_session =
     "it counts only the writes of its own connection: give the writes confirmed_by(), or, for WAITAOF, send it in a "
     "session after making the writes there, in a transaction if they are many";
-
-/// The repeatability of one request, including its options.
-/// @param first  the position of args[0] in the request; 0 is the command's name
-repeatable repeat_class(const listed_command& command, std::span<const std::string_view> args,
-                        std::size_t first = 0) noexcept;
 
 /// Whether the reply depends only on the contents of the keys that the key specs find. A server tracks these keys for
 /// client-side caching. False if the reply also depends on time, chance or a script.

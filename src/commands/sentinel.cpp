@@ -82,11 +82,11 @@ command<std::int64_t> sentinel_reset(std::string_view pattern) {
 }
 
 command<void> sentinel_set(std::string_view service, std::string_view option, const argument& value) {
-    return sentinel_command<void>(again::yes, {"SET", service, option, value.text()});
+    return sentinel_command<void>(again::no, {"SET", service, option, value.text()});
 }
 
 command<void> sentinel_flushconfig() {
-    return sentinel_command<void>(again::yes, {"FLUSHCONFIG"});
+    return sentinel_command<void>(again::no, {"FLUSHCONFIG"});
 }
 
 command<std::unordered_map<std::string, std::string>> sentinel_config_get(std::string_view pattern) {
@@ -94,7 +94,7 @@ command<std::unordered_map<std::string, std::string>> sentinel_config_get(std::s
 }
 
 command<void> sentinel_config_set(std::string_view option, const argument& value) {
-    return sentinel_command<void>(again::yes, {"CONFIG", "SET", option, value.text()});
+    return sentinel_command<void>(again::no, {"CONFIG", "SET", option, value.text()});
 }
 
 command<value> sentinel_info_cache(std::string_view service) {
@@ -106,7 +106,7 @@ command<value> sentinel_pending_scripts() {
 }
 
 command<void> sentinel_simulate_failure(std::string_view when) {
-    return sentinel_command<void>(again::yes, {"SIMULATE-FAILURE", when});
+    return sentinel_command<void>(again::no, {"SIMULATE-FAILURE", when});
 }
 
 }  // namespace commands

@@ -15,7 +15,7 @@ void encoded_command::borrow(std::size_t word, std::string_view bytes) {
     const std::string_view request = this->bytes();
     const bool is_simple_write = facts_.how == handling::ordinary && facts_.info->has(command_flags::write) &&
                                  routing::only_key_of(*facts_.info, request);
-    auto words = routing::words_of(request);
+    const auto words = routing::words_of(request);
     if (!is_simple_write || has_memory_ != 0 || word <= facts_.info->words || word >= words.size() ||
         !words[word].empty()) {
         throw exception{error{errc::invalid_argument,
@@ -26,10 +26,6 @@ void encoded_command::borrow(std::size_t word, std::string_view bytes) {
         .value = bytes,
         .at = static_cast<std::size_t>(words[word].data() - request.data()) - resp::count_size(0),
         .added = resp::bulk_size(bytes.size()) - resp::bulk_size(0)};
-    const repeatable without = repeat_class(*facts_.info, words);
-    words[word] = bytes;  // which may be an option
-    const bool is_same = repeat_class(*facts_.info, words) == without;
-    facts_.repeatable = facts_.repeatable && is_same;
     set_bytes(request, &with);
 }
 

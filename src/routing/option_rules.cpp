@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "routing/replication/replication.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::routing {
 namespace {
@@ -69,8 +70,7 @@ bool asks_for(const option_rule& rule, const detail::call_options& own, const co
         case call_option::repeatable:
             return own.repeatable();
         case call_option::exactly_once:
-            return own.once() && !own.named() && command.how != handling::without_keys &&
-                   (harmful_twice(command) || command.info->has(command_flags::write));
+            return own.once() && !own.named() && command.how != handling::without_keys && harmful_twice(command);
         case call_option::named_once:
             return own.named();
         case call_option::retry:
@@ -118,10 +118,8 @@ const char* misfit_of(const detail::call_options& own, const command_facts& comm
                    : "its reply cannot be cached: the command changes its keys, or its reply depends on more than "
                      "their values; leave cached() out";
     }
-    // Such as CONFIG SET, which would be sent again after a lost reply.
-    if (own.once() && command.how != handling::without_keys && second_run_of(command) == second_run::same &&
-        !is_replicated(command))
-        return "it changes the server and no key, so it can have no record: leave exactly_once() out";
+    if (own.once() && command.repeatable && command.how != handling::once_script && !only_reads(command))
+        return "it is marked as repeatable, so it can have no record: leave exactly_once() out";
     if (own.replicas() != 0 && command.how != handling::without_keys && !command.info->has(command_flags::readonly)) {
         if (!may_be_replicated(command)) return "replicas do not get this command, so it cannot have confirmed_by()";
         if (in.after_multi && command.info->id != command_id::exec)

@@ -51,7 +51,6 @@ void transaction::clear() {
     entries_.clear();
     sent_ = 0;
     has_once_ = needs_primary_ = false;
-    stage_ = 0;
     has_writes_ = false;
     guessed_ = false;
     impossible_.reset();
@@ -79,10 +78,8 @@ void transaction::append(const encoded_command& c) {
     make_room(bytes_, command.size());
     make_room(entries_, entries_.empty() ? usual_commands : 1);
     note_slot(facts.info->reach == command_reach::shard_channels ? by_first_channel(command, facts) : facts);
-    const routing::second_run again = routing::second_run_of(facts);
-    const bool only_reads =
-        again == routing::second_run::reads && (sent_ == 0 || routing::is_reading_transaction(facts_));
-    facts_.info = &routing::entry_of_transaction(impossible_.has_value(), only_reads);
+    if (impossible_) facts_.info = &routing::entry_across_slots();
+    facts_.repeatable = facts_.repeatable && routing::only_reads(facts);
     bytes_.resize(bytes_.size() - exec_bytes.size());
     bytes_ += command;
     bytes_ += exec_bytes;
@@ -97,10 +94,6 @@ void transaction::append(const encoded_command& c) {
     has_writes_ = has_writes_ || (routing::is_confirmed_by_default(facts) && !c.options().unconfirmed());
     entries_.push_back({facts.info, true, c.memory() != nullptr ? c.memory()->buffer : std::nullopt});
     ++sent_;
-    routing::repeat_rule rule{true, static_cast<routing::repeat_rule::stage>(stage_)};
-    rule.add(again);
-    stage_ = static_cast<std::uint8_t>(rule.so_far());
-    facts_.repeatable = rule.may_repeat();
 }
 
 void transaction::note_slot(const command_facts& facts) {

@@ -24,8 +24,7 @@ class confirmer final : public user {
               const risks& unreplicated);
 
   private:
-    // The writes to one hash tag since the last audit. Each adds its number to a list, or sets a key of its own to it:
-    // the client may repeat only the second kind.
+    // The writes to one hash tag since the last audit. Each adds its number to a list, or sets a key of its own to it.
     struct page {
         std::string list;
         risks::moment begun = 0;

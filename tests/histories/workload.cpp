@@ -22,11 +22,6 @@ command<value> encoded(const words& all) {
     return raw<value>(views);
 }
 
-// In a session, such a write has no record and is repeated, so the promise does not cover it.
-bool is_safe_to_repeat(const words& write) {
-    return encoded(write).encoded().facts().repeatable;
-}
-
 }  // namespace
 
 caller::caller(const workload_plan& plan, recorder& into, int client, bool keeps_order, std::uint64_t seed)
@@ -86,8 +81,7 @@ call caller::single(std::size_t key) {
         write = {"MSET", write[1], write[2], plan_.keys[other], new_value()};
     }
     const command<value> plain = command_for(write);
-    if (percent(plan_.session_percent) && !is_safe_to_repeat(write))
-        return {plain, {start({write}, false, "in a session")}, true};
+    if (percent(plan_.session_percent)) return {plain, {start({write}, false, "in a session")}, true};
     if (percent(plan_.apart_percent)) return {plain.apart(), {start({write}, false, "apart")}};
     if (!percent(plan_.named_percent)) return {plain, {start({write}, true, "")}};
     const std::size_t index = start({write}, true, "named");
@@ -114,7 +108,6 @@ call caller::together(std::size_t key, bool in_session) {
     transaction all;
     std::vector<words> writes{write_to(key)};
     if (percent(70)) writes.push_back(write_to(key_beside(key, plan_.any_slots)));
-    in_session = in_session && !std::ranges::all_of(writes, is_safe_to_repeat);
     for (const words& write : writes) all.add(encoded(write));
     all.confirmed_by(plan_.replicas);
     const std::size_t index = start(writes, !in_session, in_session ? "a transaction in a session" : "a transaction");

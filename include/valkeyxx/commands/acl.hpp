@@ -28,8 +28,7 @@ namespace valkeyxx::commands {
 /// Source: https://valkey.io/commands/acl-cat
 [[nodiscard]] command<std::vector<std::string>> acl_cat(std::string_view category);
 
-/// Deletes users on all nodes, closes their connections, and returns how many users existed. Not repeated if its reply
-/// is lost.
+/// Deletes users on all nodes, closes their connections, and returns how many users existed.
 /// Source: https://valkey.io/commands/acl-deluser
 [[nodiscard]] command<std::int64_t> acl_deluser(const strings& users);
 template <std::convertible_to<std::string_view>... More>
@@ -111,8 +110,8 @@ struct acl_log_entry {
 /// Source: https://valkey.io/commands/acl-log
 [[nodiscard]] command<void> acl_log_reset();
 
-/// Creates or changes a user on all nodes. Applies the rules one after the other. Not repeated if its reply is lost.
-/// Errors: ERR if a rule is invalid; nothing is changed then.
+/// Creates or changes a user on all nodes. Applies the rules one after the other. Errors: ERR if a rule is invalid;
+/// nothing is changed then.
 /// Source: https://valkey.io/commands/acl-setuser
 [[nodiscard]] command<void> acl_setuser(std::string_view user, const strings& rules);
 template <std::convertible_to<std::string_view>... More>

@@ -25,8 +25,7 @@ namespace valkeyxx::commands {
 /// Source: https://valkey.io/commands/getbit
 [[nodiscard]] command<bool> getbit(std::string_view key, std::int64_t offset);
 
-/// Sets or clears a bit and returns its previous value. Extends the string if necessary. Not repeated if its reply is
-/// lost.
+/// Sets or clears a bit and returns its previous value. Extends the string if necessary.
 /// Source: https://valkey.io/commands/setbit
 [[nodiscard]] command<bool> setbit(std::string_view key, std::int64_t offset, bool bit);
 /// The same, for files in which `<sys/param.h>` has made `setbit` a macro.
@@ -62,8 +61,8 @@ struct bitmap_range {
 enum class bit_operation : std::uint8_t { and_, or_, xor_ };
 
 /// Combines strings bit by bit, stores the result in `destination` and returns its length in bytes. Shorter strings are
-/// padded with clear bits. Replaces an existing destination; if the length is 0, deletes it. Not repeated if its reply
-/// is lost. Errors: `cross_slot` if the keys are in different slots.
+/// padded with clear bits. Replaces an existing destination; if the length is 0, deletes it. Errors: `cross_slot` if
+/// the keys are in different slots.
 /// Source: https://valkey.io/commands/bitop
 [[nodiscard]] command<std::int64_t> bitop(bit_operation how, std::string_view destination, const strings& sources);
 
@@ -155,8 +154,8 @@ class bitfield_operations {
 };
 
 /// Reads and changes integers in a string. Extends the string if necessary. Returns one result for each operation;
-/// nullopt if `bitfield_overflow::fail` prevented it. Not repeated if its reply is lost. Errors: ERR if a type or an
-/// offset is invalid; nothing is changed then.
+/// nullopt if `bitfield_overflow::fail` prevented it. Errors: ERR if a type or an offset is invalid; nothing is changed
+/// then.
 /// Source: https://valkey.io/commands/bitfield
 [[nodiscard]] command<std::vector<std::optional<std::int64_t>>> bitfield(std::string_view key,
                                                                          const bitfield_operations& operations);

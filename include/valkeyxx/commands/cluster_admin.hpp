@@ -187,8 +187,7 @@ struct cluster_slot_stats_options {
 [[nodiscard]] command<std::vector<cluster_slot_statistics>> cluster_slot_stats(std::string_view order_by,
                                                                                cluster_slot_stats_options options = {});
 
-/// Assigns slots to the node. Needs a target. Not repeated if its reply is lost. Errors: ERR if one of them is assigned
-/// already.
+/// Assigns slots to the node. Needs a target. Errors: ERR if one of them is assigned already.
 /// Source: https://valkey.io/commands/cluster-addslots
 [[nodiscard]] command<void> cluster_addslots(std::span<const std::uint16_t> slots);
 
@@ -196,16 +195,16 @@ struct cluster_slot_stats_options {
 /// Source: https://valkey.io/commands/cluster-addslotsrange
 [[nodiscard]] command<void> cluster_addslotsrange(std::span<const slot_range> slots);
 
-/// Removes the assignment of slots, at each primary for those that it serves. Not repeated if its reply is lost.
-/// Errors: ERR if one of them is not assigned. Source: https://valkey.io/commands/cluster-delslots
+/// Removes the assignment of slots, at each primary for those that it serves. Errors: ERR if one of them is not
+/// assigned. Source: https://valkey.io/commands/cluster-delslots
 [[nodiscard]] command<void> cluster_delslots(std::span<const std::uint16_t> slots);
 
 /// The same for ranges.
 /// Source: https://valkey.io/commands/cluster-delslotsrange
 [[nodiscard]] command<void> cluster_delslotsrange(std::span<const slot_range> slots);
 
-/// Removes the assignment of all slots of the node. Needs a target in a cluster. Not repeated if its reply is lost.
-/// Errors: ERR if the node has keys. Source: https://valkey.io/commands/cluster-flushslots
+/// Removes the assignment of all slots of the node. Needs a target in a cluster. Errors: ERR if the node has keys.
+/// Source: https://valkey.io/commands/cluster-flushslots
 [[nodiscard]] command<void> cluster_flushslots();
 
 /// Options of CLUSTER SETSLOT.
@@ -214,25 +213,23 @@ struct cluster_setslot_options {
     std::optional<std::chrono::milliseconds> timeout = {};
 };
 
-/// Marks a slot as migrating to another node, at the primary that serves it. Not repeated if its reply is lost.
+/// Marks a slot as migrating to another node, at the primary that serves it.
 /// Source: https://valkey.io/commands/cluster-setslot
 [[nodiscard]] command<void> cluster_setslot_migrating(std::uint16_t slot, std::string_view to_node_id,
                                                       cluster_setslot_options options = {});
 
-/// Marks a slot as being imported from another node, at the node that is to get it. Needs a target. Not repeated if its
-/// reply is lost.
+/// Marks a slot as being imported from another node, at the node that is to get it. Needs a target.
 /// Source: https://valkey.io/commands/cluster-setslot
 [[nodiscard]] command<void> cluster_setslot_importing(std::uint16_t slot, std::string_view from_node_id,
                                                       cluster_setslot_options options = {});
 
 /// Ends the migration of a slot without changing its owner, at the primary that serves it. To end the import, name the
-/// other node in the target. Not repeated if its reply is lost.
+/// other node in the target.
 /// Source: https://valkey.io/commands/cluster-setslot
 [[nodiscard]] command<void> cluster_setslot_stable(std::uint16_t slot, cluster_setslot_options options = {});
 
 /// Assigns a slot to the node `node_id` in the view of the node that runs the command, and ends its migration or
-/// import. Needs a target: first the new owner, then the old one. Not repeated if its reply is lost. Source:
-/// https://valkey.io/commands/cluster-setslot
+/// import. Needs a target: first the new owner, then the old one. Source: https://valkey.io/commands/cluster-setslot
 [[nodiscard]] command<void> cluster_setslot_node(std::uint16_t slot, std::string_view node_id,
                                                  cluster_setslot_options options = {});
 
@@ -244,16 +241,14 @@ struct cluster_slot_move {
     std::string_view to_node_id = {};
 };
 
-/// Starts to migrate slots with all their keys to other nodes, at each primary those that it serves. Not repeated if
-/// its reply is lost. Errors: ERR if one of the slots is migrating already. Since Valkey 9.0. Source:
-/// https://valkey.io/commands/cluster-migrateslots
+/// Starts to migrate slots with all their keys to other nodes, at each primary those that it serves. Errors: ERR if one
+/// of the slots is migrating already. Since Valkey 9.0. Source: https://valkey.io/commands/cluster-migrateslots
 [[nodiscard]] command<void> cluster_migrateslots(std::span<const cluster_slot_move> moves);
 /// The same for one destination. Example: `cluster_migrateslots(std::array{slot_range{0, 99}}, node_id)`
 [[nodiscard]] command<void> cluster_migrateslots(std::span<const slot_range> slots, std::string_view to_node_id);
 
-/// Cancels all slot migrations from the node, which keeps the slots. Needs a target in a cluster. Not repeated if its
-/// reply is lost. Errors: ERR if there are none. Since Valkey 9.0. Source:
-/// https://valkey.io/commands/cluster-cancelslotmigrations
+/// Cancels all slot migrations from the node, which keeps the slots. Needs a target in a cluster. Errors: ERR if there
+/// are none. Since Valkey 9.0. Source: https://valkey.io/commands/cluster-cancelslotmigrations
 [[nodiscard]] command<void> cluster_cancelslotmigrations();
 
 /// A slot migration, in progress or finished.
@@ -279,7 +274,7 @@ struct cluster_slot_migration {
 /// Source: https://valkey.io/commands/cluster-getslotmigrations
 [[nodiscard]] command<std::vector<cluster_slot_migration>> cluster_getslotmigrations();
 
-/// Deletes all keys of a slot, at the primary that serves it. Not repeated if its reply is lost. Since Valkey 9.0.
+/// Deletes all keys of a slot, at the primary that serves it. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/cluster-flushslot
 [[nodiscard]] command<void> cluster_flushslot(std::uint16_t slot, flush_mode mode = flush_mode::by_config);
 
@@ -290,21 +285,20 @@ struct cluster_meet_options {
     std::optional<std::uint16_t> bus_port = {};  ///< by default the port plus 10000
 };
 
-/// Connects the node to a node of another cluster, which joins the two clusters. Not repeated if its reply is lost.
+/// Connects the node to a node of another cluster, which joins the two clusters.
 /// Source: https://valkey.io/commands/cluster-meet
 [[nodiscard]] command<void> cluster_meet(std::string_view ip, std::uint16_t port, cluster_meet_options options = {});
 
-/// Removes another node from the node's view, for at least a minute. Not repeated if its reply is lost. Errors: ERR if
-/// it is unknown, the node itself, or its primary.
+/// Removes another node from the node's view, for at least a minute. Errors: ERR if it is unknown, the node itself, or
+/// its primary.
 /// Source: https://valkey.io/commands/cluster-forget
 [[nodiscard]] command<void> cluster_forget(std::string_view node_id);
 
-/// Makes the node a replica. Needs a target. Not repeated if its reply is lost. Errors: ERR if it has slots or keys.
+/// Makes the node a replica. Needs a target. Errors: ERR if it has slots or keys.
 /// Source: https://valkey.io/commands/cluster-replicate
 [[nodiscard]] command<void> cluster_replicate(std::string_view primary_id);
 
-/// Makes a replica a primary without slots in its own shard. Its data are deleted. Needs a target. Not repeated if its
-/// reply is lost. Since Valkey 9.0.
+/// Makes a replica a primary without slots in its own shard. Its data are deleted. Needs a target. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/cluster-replicate
 [[nodiscard]] command<void> cluster_replicate_no_one();
 
@@ -315,8 +309,7 @@ enum class cluster_failover_how : std::uint8_t {
     takeover,  ///< without an election and without the primary
 };
 
-/// Starts a failover on the node, which has to be a replica. Not repeated if its reply is lost. Errors: ERR if it is
-/// not a replica.
+/// Starts a failover on the node, which has to be a replica. Errors: ERR if it is not a replica.
 /// Source: https://valkey.io/commands/cluster-failover
 [[nodiscard]] command<void> cluster_failover(cluster_failover_how how = cluster_failover_how::graceful);
 
@@ -326,22 +319,19 @@ enum class cluster_reset_how : std::uint8_t {
     hard,  ///< also the node's ID and all epochs
 };
 
-/// Removes the node from its cluster. Needs a target. Not repeated if its reply is lost. Errors: ERR if it is a primary
-/// that has keys. Source: https://valkey.io/commands/cluster-reset
+/// Removes the node from its cluster. Needs a target. Errors: ERR if it is a primary that has keys. Source:
+/// https://valkey.io/commands/cluster-reset
 [[nodiscard]] command<void> cluster_reset(cluster_reset_how how = cluster_reset_how::soft);
 
-/// Increases the node's config epoch, unless it is the highest already. Returns "BUMPED n" or "STILL n". Not repeated
-/// if its reply is lost.
+/// Increases the node's config epoch, unless it is the highest already. Returns "BUMPED n" or "STILL n".
 /// Source: https://valkey.io/commands/cluster-bumpepoch
 [[nodiscard]] command<std::string> cluster_bumpepoch();
 
-/// Sets the config epoch of a node. Not repeated if its reply is lost. Errors: ERR if the node knows other nodes or has
-/// an epoch already.
+/// Sets the config epoch of a node. Errors: ERR if the node knows other nodes or has an epoch already.
 /// Source: https://valkey.io/commands/cluster-set-config-epoch
 [[nodiscard]] command<void> cluster_set_config_epoch(std::int64_t epoch);
 
-/// Saves the node's cluster configuration on disk, which it also does after each change. Not repeated if its reply is
-/// lost.
+/// Saves the node's cluster configuration on disk, which it also does after each change.
 /// Source: https://valkey.io/commands/cluster-saveconfig
 [[nodiscard]] command<void> cluster_saveconfig();
 

@@ -142,21 +142,20 @@ struct client_kill_options {
     bool spare_own = true;      ///< do not close the client's connection
 };
 
-/// Closes connections of the node and returns how many. Not repeated if its reply is lost. Example: `client_kill({.user
-/// = "eve"})` Throws `exception` with `invalid_argument` if there is no condition, or if `except` has `older_than` or
-/// `idle`.
+/// Closes connections of the node and returns how many. Example: `client_kill({.user = "eve"})` Throws `exception` with
+/// `invalid_argument` if there is no condition, or if `except` has `older_than` or `idle`.
 /// Source: https://valkey.io/commands/client-kill
 [[nodiscard]] command<std::int64_t> client_kill(client_filter which, client_kill_options options = {});
 
 /// The commands that CLIENT PAUSE delays.
 enum class client_pause_of : std::uint8_t { all, writes };
 
-/// Makes the node delay the commands of all clients, including this one, for a time. Not repeated if its reply is lost.
+/// Makes the node delay the commands of all clients, including this one, for a time.
 /// Source: https://valkey.io/commands/client-pause
 [[nodiscard]] command<void> client_pause(std::chrono::milliseconds how_long,
                                          client_pause_of what = client_pause_of::all);
 
-/// Ends a pause of writes. A pause of all commands delays this command as well. Not repeated if its reply is lost.
+/// Ends a pause of writes. A pause of all commands delays this command as well.
 /// Source: https://valkey.io/commands/client-unpause
 [[nodiscard]] command<void> client_unpause();
 
@@ -167,7 +166,7 @@ enum class client_unblock_as : std::uint8_t {
 };
 
 /// Unblocks a connection that waits in a blocking command; false if the connection with this ID is not blocked on the
-/// node. Not repeated if its reply is lost.
+/// node.
 /// Source: https://valkey.io/commands/client-unblock
 [[nodiscard]] command<bool> client_unblock(std::int64_t id, client_unblock_as how = client_unblock_as::timeout);
 

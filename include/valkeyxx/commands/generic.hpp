@@ -22,7 +22,6 @@
 namespace valkeyxx::commands {
 
 /// Deletes keys and returns how many existed. If the keys are in different slots, the command is split and not atomic.
-/// Not repeated if its reply is lost, since the number would differ.
 /// Source: https://valkey.io/commands/del
 [[nodiscard]] inline command<std::int64_t> del(const strings& keys) {
     return command<std::int64_t>{std::in_place, command_id::del, keys.view(), encoded_command::keys::all};
@@ -77,8 +76,7 @@ template <std::convertible_to<std::string_view> Key, std::convertible_to<std::st
 }
 
 /// Sets the time to live of a key. If it is not positive, the key is deleted. Returns false if the key does not exist
-/// or the condition is not met. With less than ten minutes or a condition, not repeated if its reply is lost. Sends
-/// PEXPIRE.
+/// or the condition is not met. Sends PEXPIRE.
 /// Source: https://valkey.io/commands/pexpire
 [[nodiscard]] command<bool> expire(std::string_view key, std::chrono::milliseconds lifetime,
                                    expire_if condition = expire_if::always);
@@ -92,8 +90,7 @@ void expire(std::string_view, Number, expire_if = expire_if::always) = delete;  
 }
 
 /// Sets the time at which a key expires, by the server's clock. If that time has passed, the key is deleted. Rounded
-/// down to milliseconds. Returns false if the key does not exist or the condition is not met. Not repeated if its reply
-/// is lost. Sends PEXPIREAT.
+/// down to milliseconds. Returns false if the key does not exist or the condition is not met. Sends PEXPIREAT.
 /// Source: https://valkey.io/commands/pexpireat
 [[nodiscard]] command<bool> expireat(std::string_view key, unix_time at, expire_if condition = expire_if::always);
 /// The same as expireat.
@@ -103,8 +100,7 @@ void expire(std::string_view, Number, expire_if = expire_if::always) = delete;  
     return expireat(key, at, condition);
 }
 
-/// Removes the time to live of a key. Returns false if the key does not exist or has none. Not repeated if its reply is
-/// lost.
+/// Removes the time to live of a key. Returns false if the key does not exist or has none.
 /// Source: https://valkey.io/commands/persist
 [[nodiscard]] inline command<bool> persist(std::string_view key) {
     return command<bool>{std::in_place, command_id::persist, key};
@@ -136,9 +132,9 @@ void expire(std::string_view, Number, expire_if = expire_if::always) = delete;  
                                                                                   command_id::pexpiretime, key};
 }
 
-/// Renames a key. Replaces an existing key of the new name. Not repeated if its reply is lost. Errors: ERR if the key
-/// does not exist; `cross_slot` if the names are in different slots. With a `using namespace`, two string literals also
-/// match the rename() of C, and the call does not compile: write `commands::rename("a", "b")`.
+/// Renames a key. Replaces an existing key of the new name. Errors: ERR if the key does not exist; `cross_slot` if the
+/// names are in different slots. With a `using namespace`, two string literals also match the rename() of C, and the
+/// call does not compile: write `commands::rename("a", "b")`.
 /// Source: https://valkey.io/commands/rename
 [[nodiscard]] inline command<void> rename(std::string_view key, std::string_view new_name) {
     return command<void>{std::in_place, command_id::rename, std::array{key, new_name}, encoded_command::keys::all};
@@ -161,12 +157,12 @@ struct copy_options {
 };
 
 /// Copies a value and its time to live to another key. Returns false if the source does not exist or the destination
-/// exists. Not repeated if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// exists. Errors: `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/copy
 [[nodiscard]] command<bool> copy(std::string_view source, std::string_view destination, copy_options options = {});
 
 /// Moves a key to another database of the same server. Returns false if the key does not exist, or exists there
-/// already. Not repeated if its reply is lost. Errors: ERR in a cluster with only one database.
+/// already. Errors: ERR in a cluster with only one database.
 /// Source: https://valkey.io/commands/move
 [[nodiscard]] command<bool> move(std::string_view key, std::int64_t database);
 
@@ -245,9 +241,9 @@ struct restore_options {
     std::optional<std::int64_t> frequency = {};
 };
 
-/// Creates a key from the result of dump. Not repeated if its reply is lost. Errors: BUSYKEY if the key exists and
-/// `replace` is not set; ERR if the data is invalid. Throws `exception` with `invalid_argument` if both `expiry` and
-/// `expire_at` are set, or if `expiry` is 0.
+/// Creates a key from the result of dump. Errors: BUSYKEY if the key exists and `replace` is not set; ERR if the data
+/// is invalid. Throws `exception` with `invalid_argument` if both `expiry` and `expire_at` are set, or if `expiry` is
+/// 0.
 /// Source: https://valkey.io/commands/restore
 [[nodiscard]] command<void> restore(std::string_view key, std::string_view dumped, restore_options options = {});
 template <encoded_type Encoded>
@@ -271,10 +267,10 @@ enum class migrated : std::uint8_t {
 };
 
 /// Moves keys of one slot to another server. Both servers are blocked in the meantime. `timeout` is the longest time
-/// for which the connection between them may be idle, at least 1 ms. Never repeated. Errors: IOERR after the timeout,
-/// when the keys may exist on both servers; BUSYKEY if the destination has one of the keys. Throws `exception` with
-/// `invalid_argument` if there are no keys, or a username without a password. Moving a whole slot of a cluster requires
-/// further steps: see https://valkey.io/topics/cluster-spec.
+/// for which the connection between them may be idle, at least 1 ms. Errors: IOERR after the timeout, when the keys may
+/// exist on both servers; BUSYKEY if the destination has one of the keys. Throws `exception` with `invalid_argument` if
+/// there are no keys, or a username without a password. Moving a whole slot of a cluster requires further steps: see
+/// https://valkey.io/topics/cluster-spec.
 /// Source: https://valkey.io/commands/migrate
 [[nodiscard]] command<migrated> migrate(std::string_view host, std::uint16_t port, const strings& keys,
                                         std::chrono::milliseconds timeout, migrate_options options = {});
@@ -338,8 +334,8 @@ struct sort_options {
 [[nodiscard]] command<std::vector<std::optional<std::string>>> sort_get(std::string_view key, const strings& patterns,
                                                                         sort_options options = {});
 
-/// SORT with STORE: stores the result as a list and returns its length. Replaces an existing destination. Not repeated
-/// if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// SORT with STORE: stores the result as a list and returns its length. Replaces an existing destination. Errors:
+/// `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/sort
 [[nodiscard]] command<std::int64_t> sort_store(std::string_view key, std::string_view destination,
                                                sort_options options = {});
@@ -361,7 +357,7 @@ struct sort_options {
 /// config::command_timeout in any case: to wait for longer, add within().
 ///
 /// Runs only in a `session`, and not as a part of a transaction. Elsewhere it fails with `invalid_argument`: use
-/// command::confirmed_by(). Never repeated.
+/// command::confirmed_by().
 /// Source: https://valkey.io/commands/wait
 [[nodiscard]] command<std::int64_t> wait(std::int64_t replicas, std::chrono::milliseconds timeout);
 

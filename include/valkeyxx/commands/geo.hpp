@@ -40,9 +40,9 @@ struct geoadd_options {
     bool count_changed = false;               ///< also count members that were moved (CH)
 };
 
-/// Adds members with their positions, or moves existing ones, and returns how many were added. Not repeated if its
-/// reply is lost. Errors: ERR if a position is invalid; nothing is added then. Example: `geoadd("k", {{"Palermo",
-/// {.longitude = 13.361389, .latitude = 38.115556}}})`
+/// Adds members with their positions, or moves existing ones, and returns how many were added. Errors: ERR if a
+/// position is invalid; nothing is added then. Example: `geoadd("k", {{"Palermo", {.longitude = 13.361389, .latitude =
+/// 38.115556}}})`
 /// Source: https://valkey.io/commands/geoadd
 [[nodiscard]] command<std::int64_t> geoadd(std::string_view key, const std::vector<geo_member>& members,
                                            geoadd_options options = {});
@@ -150,7 +150,7 @@ struct geo_found {
                                                                 geosearch_options options = {});
 
 /// Stores the members in an area, with their positions, in another key, and returns how many there are. Replaces an
-/// existing destination. Not repeated if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// existing destination. Errors: `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/geosearchstore
 [[nodiscard]] command<std::int64_t> geosearchstore(std::string_view destination, std::string_view source,
                                                    geo_center center, geo_area area, geosearch_options options = {});
@@ -175,7 +175,7 @@ struct geo_found {
 [[nodiscard]] command<std::vector<std::string>> georadius_ro(std::string_view key, geo_point center, double radius,
                                                              geo_unit unit, geosearch_options options = {});
 /// GEORADIUS with STORE: stores the members and their positions in another key of the same slot, and returns how many
-/// there are. Not repeated if its reply is lost. Deprecated: use geosearchstore.
+/// there are. Deprecated: use geosearchstore.
 /// Source: https://valkey.io/commands/georadius
 [[nodiscard]] command<std::int64_t> georadius_store(std::string_view key, geo_point center, double radius,
                                                     geo_unit unit, std::string_view destination,
@@ -192,7 +192,7 @@ struct geo_found {
                                                                      double radius, geo_unit unit,
                                                                      geosearch_options options = {});
 /// GEORADIUSBYMEMBER with STORE: stores the members and their positions in another key of the same slot, and returns
-/// how many there are. Not repeated if its reply is lost. Deprecated: use geosearchstore.
+/// how many there are. Deprecated: use geosearchstore.
 /// Source: https://valkey.io/commands/georadiusbymember
 [[nodiscard]] command<std::int64_t> georadiusbymember_store(std::string_view key, std::string_view center,
                                                             double radius, geo_unit unit, std::string_view destination,

@@ -28,7 +28,7 @@
 namespace valkeyxx::commands {
 
 /// Sets fields of a hash: `hset(key, field, value, field, value, ...)`. Creates the hash if it does not exist. Returns
-/// how many fields were added. Not repeated if its reply is lost, since the number would differ.
+/// how many fields were added.
 /// Source: https://valkey.io/commands/hset
 template <class... More>
     requires argument_types<More...> && (sizeof...(More) % 2 == 0)
@@ -43,7 +43,7 @@ template <class... More>
 /// The same for a list or map of fields and values. Example: `hset("user:1", {{"name", "ada"}})`
 [[nodiscard]] command<std::int64_t> hset(std::string_view key, const string_pairs& fields);  // fields_of(object)
 
-/// Sets a field if it does not exist; otherwise returns false. Not repeated if its reply is lost.
+/// Sets a field if it does not exist; otherwise returns false.
 /// Source: https://valkey.io/commands/hsetnx
 [[nodiscard]] inline command<bool> hsetnx(std::string_view key, const argument& field, const argument& value) {
     return command<bool>{std::in_place, command_id::hsetnx, std::array{key, field.text(), value.text()},
@@ -109,7 +109,7 @@ template <class... More>
                          encoded_command::keys::first};
 }
 
-/// Deletes fields and returns how many existed. Deletes the key with its last field. Not repeated if its reply is lost.
+/// Deletes fields and returns how many existed. Deletes the key with its last field.
 /// Source: https://valkey.io/commands/hdel
 [[nodiscard]] command<std::int64_t> hdel(std::string_view key, const strings& fields);
 template <class... More>
@@ -118,14 +118,14 @@ template <class... More>
     return hdel(key, std::array{field, argument{more}...});
 }
 
-/// Increments the integer value of a field and returns the result. A field that does not exist counts as 0. Not
-/// repeated if its reply is lost. Errors: ERR if the value is not an integer or would overflow.
+/// Increments the integer value of a field and returns the result. A field that does not exist counts as 0. Errors: ERR
+/// if the value is not an integer or would overflow.
 /// Source: https://valkey.io/commands/hincrby
 [[nodiscard]] command<std::int64_t> hincrby(std::string_view key, const argument& field, std::int64_t summand);
 
-/// As hincrby, for floating-point numbers. Not repeated if its reply is lost. Errors: ERR if the value is not a number,
-/// or if the result is infinite or not a number; `unexpected_reply` if the result is stored, but out of the range of a
-/// double. `as<std::string>()` returns it.
+/// As hincrby, for floating-point numbers. Errors: ERR if the value is not a number, or if the result is infinite or
+/// not a number; `unexpected_reply` if the result is stored, but out of the range of a double. `as<std::string>()`
+/// returns it.
 /// Source: https://valkey.io/commands/hincrbyfloat
 [[nodiscard]] command<double> hincrbyfloat(std::string_view key, const argument& field, double summand);
 
@@ -165,9 +165,8 @@ enum class hexpired : std::int8_t {
     removed = 2,    ///< the field was deleted because its time had passed
 };
 
-/// Sets the time to live of fields, and returns the result for each in order. 0 deletes the fields. With less than ten
-/// minutes or a condition, not repeated if its reply is lost. Sends HPEXPIRE. Since Valkey 9.0. Example:
-/// `hexpire("k", 10s, {"a", "b"}, expire_if::has_none)`
+/// Sets the time to live of fields, and returns the result for each in order. 0 deletes the fields. Sends HPEXPIRE.
+/// Since Valkey 9.0. Example: `hexpire("k", 10s, {"a", "b"}, expire_if::has_none)`
 /// Source: https://valkey.io/commands/hpexpire
 [[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, std::chrono::milliseconds lifetime,
                                                      const strings& fields, expire_if condition = expire_if::always);
@@ -192,7 +191,7 @@ template <class... More>
 }
 
 /// Sets the time at which fields expire, by the server's clock. If that time has passed, the fields are deleted.
-/// Rounded down to milliseconds. Not repeated if its reply is lost. Sends HPEXPIREAT. Since Valkey 9.0.
+/// Rounded down to milliseconds. Sends HPEXPIREAT. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hpexpireat
 [[nodiscard]] command<std::vector<hexpired>> hexpireat(std::string_view key, unix_time at, const strings& fields,
                                                        expire_if condition = expire_if::always);
@@ -223,8 +222,7 @@ enum class hpersisted : std::int8_t {
     done = 1,       ///< the time to live was removed
 };
 
-/// Removes the time to live of fields, and returns the result for each in order. Not repeated if its reply is lost.
-/// Since Valkey 9.0.
+/// Removes the time to live of fields, and returns the result for each in order. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hpersist
 [[nodiscard]] command<std::vector<hpersisted>> hpersist(std::string_view key, const strings& fields);
 template <class... More>
@@ -281,7 +279,7 @@ template <class... More>
 }
 
 /// Returns the values of fields and sets their time to live, at least 1 ms; nullopt for each field that does not exist.
-/// Not repeated if its reply is lost. Since Valkey 9.0.
+/// Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hgetex
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key,
                                                                       std::chrono::milliseconds expiry,
@@ -294,7 +292,7 @@ template <class... More>
     return hgetex(key, expiry, std::array{field, argument{more}...});
 }
 /// The same with the time at which the fields expire, by the server's clock. If that time has passed, the fields are
-/// deleted. Rounded down to milliseconds. Not repeated if its reply is lost.
+/// deleted. Rounded down to milliseconds.
 /// Source: https://valkey.io/commands/hgetex
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key, unix_time expire_at,
                                                                       const strings& fields);
@@ -322,8 +320,7 @@ template <class... More>
 struct hsetex_options {
     /// Set the fields only if the key exists, or only if it does not. Since Valkey 9.1.
     set_if condition = set_if::always;
-    /// Set the fields only if all of them exist, or only if none does. With either condition, an HSETEX is not repeated
-    /// if its reply is lost.
+    /// Set the fields only if all of them exist, or only if none does.
     set_if field_condition = set_if::always;
     /// The time to live, at least 1 ms. By default, the fields do not expire.
     std::optional<std::chrono::milliseconds> expiry = {};
@@ -339,7 +336,7 @@ struct hsetex_options {
 [[nodiscard]] command<bool> hsetex(std::string_view key, const string_pairs& fields, hsetex_options options = {});
 
 /// Returns the values of fields and deletes the fields; nullopt for each field that does not exist. Deletes the key
-/// with its last field. Not repeated if its reply is lost. Since Valkey 9.1.
+/// with its last field. Since Valkey 9.1.
 /// Source: https://valkey.io/commands/hgetdel
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetdel(std::string_view key, const strings& fields);
 template <class... More>

@@ -15,7 +15,7 @@
 namespace valkeyxx::commands {
 
 /// Adds elements to a HyperLogLog. Creates the key if it does not exist, even without elements. Returns true if the
-/// estimate may have changed. Not repeated if its reply is lost.
+/// estimate may have changed.
 /// Source: https://valkey.io/commands/pfadd
 [[nodiscard]] command<bool> pfadd(std::string_view key, const strings& elements);
 template <class... More>
@@ -35,8 +35,8 @@ template <std::convertible_to<std::string_view> Key, std::convertible_to<std::st
     return pfcount(std::array{std::string_view{key}, std::string_view{more}...});
 }
 
-/// Merges HyperLogLogs into `destination`, which keeps its own elements. Creates it if it does not exist. Not repeated
-/// if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// Merges HyperLogLogs into `destination`, which keeps its own elements. Creates it if it does not exist. Errors:
+/// `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/pfmerge
 [[nodiscard]] command<void> pfmerge(std::string_view destination, const strings& sources);
 template <std::convertible_to<std::string_view> Source, std::convertible_to<std::string_view>... More>

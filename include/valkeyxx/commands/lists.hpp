@@ -44,7 +44,7 @@ struct popped_elements {
 };
 
 /// Inserts elements at the left end, one after the other, so the last one becomes the first of the list. Creates the
-/// list if it does not exist. Returns its new length. Not repeated if its reply is lost.
+/// list if it does not exist. Returns its new length.
 /// Source: https://valkey.io/commands/lpush
 [[nodiscard]] command<std::int64_t> lpush(std::string_view key, const strings& elements);
 template <class... More>
@@ -53,8 +53,7 @@ template <class... More>
     return lpush(key, std::array{element, argument{more}...});
 }
 
-/// Appends elements at the right end in order. Creates the list if it does not exist. Returns its new length. Not
-/// repeated if its reply is lost.
+/// Appends elements at the right end in order. Creates the list if it does not exist. Returns its new length.
 /// Source: https://valkey.io/commands/rpush
 [[nodiscard]] command<std::int64_t> rpush(std::string_view key, const strings& elements);
 template <class... More>
@@ -81,8 +80,7 @@ template <class... More>
     return rpushx(key, std::array{element, argument{more}...});
 }
 
-/// Removes and returns the first element; nullopt if there is none. Deletes the key with its last element. Not repeated
-/// if its reply is lost.
+/// Removes and returns the first element; nullopt if there is none. Deletes the key with its last element.
 /// Source: https://valkey.io/commands/lpop
 [[nodiscard]] inline command<std::optional<std::string>> lpop(std::string_view key) {
     return command<std::optional<std::string>>{std::in_place, command_id::lpop, key};
@@ -90,8 +88,7 @@ template <class... More>
 /// Removes and returns up to `count` elements from the left end (0 or more); nullopt if the list does not exist.
 [[nodiscard]] command<std::optional<std::vector<std::string>>> lpop(std::string_view key, std::int64_t count);
 
-/// Removes and returns the last element; nullopt if there is none. Deletes the key with its last element. Not repeated
-/// if its reply is lost.
+/// Removes and returns the last element; nullopt if there is none. Deletes the key with its last element.
 /// Source: https://valkey.io/commands/rpop
 [[nodiscard]] inline command<std::optional<std::string>> rpop(std::string_view key) {
     return command<std::optional<std::string>>{std::in_place, command_id::rpop, key};
@@ -101,18 +98,18 @@ template <class... More>
 [[nodiscard]] command<std::optional<std::vector<std::string>>> rpop(std::string_view key, std::int64_t count);
 
 /// Removes and returns up to `count` elements (1 or more) from one end of the first list that is not empty; nullopt if
-/// all are empty. Not repeated if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// all are empty. Errors: `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/lmpop
 [[nodiscard]] command<std::optional<popped_elements>> lmpop(const strings& keys, list_end from, std::int64_t count = 1);
 
 /// Moves an element from one end of a list to an end of the same or another list, and returns it; nullopt if there is
-/// none. Both keys must be in one slot. Not repeated if its reply is lost.
+/// none. Both keys must be in one slot.
 /// Source: https://valkey.io/commands/lmove
 [[nodiscard]] command<std::optional<std::string>> lmove(std::string_view source, std::string_view destination,
                                                         list_end from, list_end to);
 
-/// Moves the last element of a list to the front of another list. Not repeated if its reply is lost. Deprecated: use
-/// lmove with `list_end::right` and `list_end::left`.
+/// Moves the last element of a list to the front of another list. Deprecated: use lmove with `list_end::right` and
+/// `list_end::left`.
 /// Source: https://valkey.io/commands/rpoplpush
 [[nodiscard]] inline command<std::optional<std::string>> rpoplpush(std::string_view source,
                                                                    std::string_view destination) {
@@ -157,12 +154,12 @@ template <encoded_type Encoded>
 }
 
 /// Inserts an element before or after the first element that equals `pivot`. Returns the new length; -1 if the pivot
-/// was not found, 0 if the key does not exist. Not repeated if its reply is lost.
+/// was not found, 0 if the key does not exist.
 /// Source: https://valkey.io/commands/linsert
 [[nodiscard]] command<std::int64_t> linsert(std::string_view key, insert_at place, const argument& pivot,
                                             const argument& element);
 
-/// Removes elements that equal `element`, and returns how many. Not repeated if its reply is lost.
+/// Removes elements that equal `element`, and returns how many.
 /// @param count  the maximum number; if negative, -count of them, starting from the right end; 0: all
 /// Source: https://valkey.io/commands/lrem
 [[nodiscard]] command<std::int64_t> lrem(std::string_view key, std::int64_t count, std::string_view element);
@@ -171,19 +168,18 @@ template <encoded_type Encoded>
     return lrem(key, count, argument{element}.text());
 }
 
-/// Replaces the element at an index. 0 is the first element, -1 the last. Not repeated if its reply is lost, since the
-/// index may refer to another element by then. Errors: ERR if the key or the index does not exist.
+/// Replaces the element at an index. 0 is the first element, -1 the last. Errors: ERR if the key or the index does not
+/// exist.
 /// Source: https://valkey.io/commands/lset
 [[nodiscard]] command<void> lset(std::string_view key, std::int64_t index, const argument& element);
 
-/// Keeps only the elements from index `first` to `last`, inclusive. 0 is the first element, -1 the last. Not repeated
-/// if its reply is lost.
+/// Keeps only the elements from index `first` to `last`, inclusive. 0 is the first element, -1 the last.
 /// Source: https://valkey.io/commands/ltrim
 [[nodiscard]] command<void> ltrim(std::string_view key, std::int64_t first, std::int64_t last);
 
 /// Removes and returns the first element of the first list that is not empty. If all are empty, waits for an element;
-/// nullopt if none arrives in time. Uses an exclusive connection (see above). Not repeated if its reply is lost.
-/// Errors: `cross_slot` if the keys are in different slots.
+/// nullopt if none arrives in time. Uses an exclusive connection (see above). Errors: `cross_slot` if the keys are in
+/// different slots.
 /// @param timeout  at least 1 ms; 0: no limit. It is added to `config::command_timeout`
 /// Source: https://valkey.io/commands/blpop
 [[nodiscard]] command<std::optional<popped_element>> blpop(const strings& keys, std::chrono::milliseconds timeout);

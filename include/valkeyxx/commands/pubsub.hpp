@@ -17,8 +17,7 @@
 namespace valkeyxx::commands {
 
 /// Publishes a message to all subscribers of the channel and of matching patterns in the whole cluster. Returns how
-/// many of them are connected to the node. Not repeated if its reply is lost. For a type with a codec, pass
-/// `to_stored(object)`.
+/// many of them are connected to the node. For a type with a codec, pass `to_stored(object)`.
 /// Source: https://valkey.io/commands/publish
 [[nodiscard]] inline command<std::int64_t> publish(std::string_view channel, std::string_view message) {
     return command<std::int64_t>{std::in_place, command_id::publish, std::array{channel, message},
@@ -26,7 +25,7 @@ namespace valkeyxx::commands {
 }
 
 /// Publishes a message to all subscribers of a shard channel, which belongs to a slot as a key does. Returns how many
-/// of them are connected to the shard's primary. Not repeated if its reply is lost.
+/// of them are connected to the shard's primary.
 /// Source: https://valkey.io/commands/spublish
 [[nodiscard]] inline command<std::int64_t> spublish(std::string_view channel, std::string_view message) {
     return command<std::int64_t>{std::in_place, command_id::spublish, std::array{channel, message},

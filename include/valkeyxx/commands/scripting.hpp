@@ -30,8 +30,8 @@ encoded_command script_call(command_id id, std::string_view what, const strings&
 
 namespace valkeyxx::commands {
 
-/// Runs a Lua script and returns its result as an `R`. Not repeated if its reply is lost. Each new script takes memory
-/// on the server, so do not generate a new text for each call: pass the differences as keys and arguments.
+/// Runs a Lua script and returns its result as an `R`. Each new script takes memory on the server, so do not generate a
+/// new text for each call: pass the differences as keys and arguments.
 /// Source: https://valkey.io/commands/eval
 template <class R = value>
 [[nodiscard]] command<R> eval(std::string_view script, const strings& keys = {}, const strings& args = {}) {
@@ -81,8 +81,7 @@ template <class R = value, class... More>
     return evalsha_ro<R>(sha1, keys, strings{std::array{argument{args}...}});
 }
 
-/// Calls a function of a library and returns its result as an `R`. Not repeated if its reply is lost. Errors: ERR if
-/// the function does not exist.
+/// Calls a function of a library and returns its result as an `R`. Errors: ERR if the function does not exist.
 /// Source: https://valkey.io/commands/fcall
 template <class R = value>
 [[nodiscard]] command<R> fcall(std::string_view function, const strings& keys = {}, const strings& args = {}) {
@@ -127,8 +126,8 @@ template <std::convertible_to<std::string_view>... More>
 /// Source: https://valkey.io/commands/script-flush
 [[nodiscard]] command<void> script_flush(flush_mode mode = flush_mode::by_config);
 
-/// Stops the running script on all nodes, if it has not written anything. Not repeated if its reply is lost. Errors:
-/// NOTBUSY if no script is running; UNKILLABLE if it has written.
+/// Stops the running script on all nodes, if it has not written anything. Errors: NOTBUSY if no script is running;
+/// UNKILLABLE if it has written.
 /// Source: https://valkey.io/commands/script-kill
 [[nodiscard]] command<void> script_kill();
 
@@ -138,17 +137,15 @@ struct function_load_options {
 };
 
 /// Loads a library of functions on all primaries, which replicate it, and returns its name. The code starts with a line
-/// such as `#!lua name=mylib`. Not repeated if its reply is lost. Errors: ERR if it does not compile, or if a library
-/// or function of the same name exists.
+/// such as `#!lua name=mylib`. Errors: ERR if it does not compile, or if a library or function of the same name exists.
 /// Source: https://valkey.io/commands/function-load
 [[nodiscard]] command<std::string> function_load(std::string_view code, function_load_options options = {});
 
-/// Deletes a library and its functions on all primaries. Not repeated if its reply is lost. Errors: ERR if the library
-/// does not exist.
+/// Deletes a library and its functions on all primaries. Errors: ERR if the library does not exist.
 /// Source: https://valkey.io/commands/function-delete
 [[nodiscard]] command<void> function_delete(std::string_view library);
 
-/// Deletes all libraries on all primaries. Not repeated if its reply is lost.
+/// Deletes all libraries on all primaries.
 /// Source: https://valkey.io/commands/function-flush
 [[nodiscard]] command<void> function_flush(flush_mode mode = flush_mode::by_config);
 
@@ -163,14 +160,13 @@ enum class function_restore_policy : std::uint8_t {
     replace,  ///< keep them, except those with the same name as a restored one
 };
 
-/// Loads the result of function_dump on all primaries. Not repeated if its reply is lost. Errors: ERR if the data is
-/// invalid, or if a name is in use.
+/// Loads the result of function_dump on all primaries. Errors: ERR if the data is invalid, or if a name is in use.
 /// Source: https://valkey.io/commands/function-restore
 [[nodiscard]] command<void> function_restore(std::string_view dumped,
                                              function_restore_policy policy = function_restore_policy::append);
 
-/// Stops the running function on all nodes, if it has not written anything. Not repeated if its reply is lost. Errors:
-/// NOTBUSY if no function is running; UNKILLABLE if it has written.
+/// Stops the running function on all nodes, if it has not written anything. Errors: NOTBUSY if no function is running;
+/// UNKILLABLE if it has written.
 /// Source: https://valkey.io/commands/function-kill
 [[nodiscard]] command<void> function_kill();
 

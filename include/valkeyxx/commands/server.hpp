@@ -47,15 +47,15 @@ namespace valkeyxx::commands {
                                  encoded_command::keys::none};
 }
 
-/// Deletes all keys in all databases. Not repeated if its reply is lost.
+/// Deletes all keys in all databases.
 /// Source: https://valkey.io/commands/flushall
 [[nodiscard]] command<void> flushall(flush_mode mode = flush_mode::by_config);
 
-/// Deletes all keys in the current database. Not repeated if its reply is lost.
+/// Deletes all keys in the current database.
 /// Source: https://valkey.io/commands/flushdb
 [[nodiscard]] command<void> flushdb(flush_mode mode = flush_mode::by_config);
 
-/// Swaps two databases. Not repeated if its reply is lost. Errors: ERR in a cluster with only one database.
+/// Swaps two databases. Errors: ERR in a cluster with only one database.
 /// Source: https://valkey.io/commands/swapdb
 [[nodiscard]] command<void> swapdb(std::int64_t one, std::int64_t other);
 
@@ -156,8 +156,8 @@ template <std::convertible_to<std::string_view>... More>
 
 // --- persistence -----------------------------------------------------------------------------------------------------
 
-/// Saves the data of the node, which serves no other clients in the meantime. Not repeated if its reply is lost.
-/// Errors: ERR while a background save is running.
+/// Saves the data of the node, which serves no other clients in the meantime. Errors: ERR while a background save is
+/// running.
 /// Source: https://valkey.io/commands/save
 [[nodiscard]] command<void> save();
 
@@ -167,29 +167,28 @@ enum class bgsave_when : std::uint8_t {
     possible,  ///< save afterwards
 };
 
-/// Starts to save the data of the node in the background, and returns a status text. Not repeated if its reply is lost.
-/// Errors: ERR while a save is running.
+/// Starts to save the data of the node in the background, and returns a status text. Errors: ERR while a save is
+/// running.
 /// Source: https://valkey.io/commands/bgsave
 [[nodiscard]] command<std::string> bgsave(bgsave_when when = bgsave_when::now);
 
-/// BGSAVE with CANCEL: cancels a running or scheduled save, and returns a status text. Not repeated if its reply is
-/// lost. Errors: ERR if there is none. Since Valkey 8.1.
+/// BGSAVE with CANCEL: cancels a running or scheduled save, and returns a status text. Errors: ERR if there is none.
+/// Since Valkey 8.1.
 /// Source: https://valkey.io/commands/bgsave
 [[nodiscard]] command<std::string> bgsave_cancel();
 
-/// Starts or schedules a rewrite of the node's append-only file in the background, and returns a status text. Not
-/// repeated if its reply is lost.
+/// Starts or schedules a rewrite of the node's append-only file in the background, and returns a status text.
 /// Source: https://valkey.io/commands/bgrewriteaof
 [[nodiscard]] command<std::string> bgrewriteaof();
 
 // --- replication -----------------------------------------------------------------------------------------------------
 
-/// Makes the node a replica of another server, which replaces its data. Not repeated if its reply is lost. Errors: ERR
-/// in a cluster: use cluster_replicate.
+/// Makes the node a replica of another server, which replaces its data. Errors: ERR in a cluster: use
+/// cluster_replicate.
 /// Source: https://valkey.io/commands/replicaof
 [[nodiscard]] command<void> replicaof(std::string_view host, std::uint16_t port);
 
-/// Makes the node a primary, which keeps its data. Not repeated if its reply is lost. Errors: ERR in a cluster.
+/// Makes the node a primary, which keeps its data. Errors: ERR in a cluster.
 /// Source: https://valkey.io/commands/replicaof
 [[nodiscard]] command<void> replicaof_no_one();
 
@@ -304,7 +303,7 @@ template <std::convertible_to<std::string_view>... More>
 [[nodiscard]] command<std::string> latency_doctor();
 
 /// Resets the latencies of all or of the given events on all nodes of a cluster, or else on the primary. Returns how
-/// many events were reset. Not repeated if its reply is lost.
+/// many events were reset.
 /// Source: https://valkey.io/commands/latency-reset
 [[nodiscard]] command<std::int64_t> latency_reset(const strings& events = {});
 template <std::convertible_to<std::string_view>... More>
@@ -355,8 +354,7 @@ struct loaded_module {
 /// Source: https://valkey.io/commands/module-list
 [[nodiscard]] command<std::vector<loaded_module>> module_list();
 
-/// Loads a module from a file of the node. Not repeated if its reply is lost. Errors: ERR if that fails, or if
-/// `enable-module-command` does not allow it.
+/// Loads a module from a file of the node. Errors: ERR if that fails, or if `enable-module-command` does not allow it.
 /// Source: https://valkey.io/commands/module-load
 [[nodiscard]] command<void> module_load(std::string_view path, const strings& args = {});
 
@@ -365,8 +363,7 @@ struct loaded_module {
 [[nodiscard]] command<void> module_loadex(std::string_view path, const string_pairs& settings,
                                           const strings& args = {});
 
-/// Unloads a module of the node. Not repeated if its reply is lost. Errors: ERR if it does not exist or cannot be
-/// unloaded.
+/// Unloads a module of the node. Errors: ERR if it does not exist or cannot be unloaded.
 /// Source: https://valkey.io/commands/module-unload
 [[nodiscard]] command<void> module_unload(std::string_view name);
 

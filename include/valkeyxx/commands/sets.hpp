@@ -22,8 +22,7 @@
 
 namespace valkeyxx::commands {
 
-/// Adds members to a set and returns how many were new. Creates the set if it does not exist. Not repeated if its reply
-/// is lost, since the number would differ.
+/// Adds members to a set and returns how many were new. Creates the set if it does not exist.
 /// Source: https://valkey.io/commands/sadd
 [[nodiscard]] command<std::int64_t> sadd(std::string_view key, const strings& members);
 template <class... More>
@@ -32,8 +31,7 @@ template <class... More>
     return sadd(key, std::array{member, argument{more}...});
 }
 
-/// Removes members and returns how many existed. Deletes the key with its last member. Not repeated if its reply is
-/// lost.
+/// Removes members and returns how many existed. Deletes the key with its last member.
 /// Source: https://valkey.io/commands/srem
 [[nodiscard]] command<std::int64_t> srem(std::string_view key, const strings& members);
 template <class... More>
@@ -42,7 +40,7 @@ template <class... More>
     return srem(key, std::array{member, argument{more}...});
 }
 
-/// Moves a member from one set to another. Returns false if it is not in the source. Not repeated if its reply is lost.
+/// Moves a member from one set to another. Returns false if it is not in the source.
 /// Source: https://valkey.io/commands/smove
 [[nodiscard]] command<bool> smove(std::string_view source, std::string_view destination, const argument& member);
 
@@ -74,7 +72,7 @@ template <class... More>
     return command<std::unordered_set<std::string>>{std::in_place, command_id::smembers, key};
 }
 
-/// Removes and returns a random member; nullopt if there is none. Not repeated if its reply is lost.
+/// Removes and returns a random member; nullopt if there is none.
 /// Source: https://valkey.io/commands/spop
 [[nodiscard]] inline command<std::optional<std::string>> spop(std::string_view key) {
     return command<std::optional<std::string>>{std::in_place, command_id::spop, key};
@@ -116,8 +114,7 @@ template <std::convertible_to<std::string_view>... More>
 }
 
 /// Stores the result of sdiff as a set and returns the number of its members. Replaces an existing destination, or
-/// deletes it if the result is empty. Not repeated if its reply is lost, since the destination may be one of the
-/// sources.
+/// deletes it if the result is empty.
 /// Source: https://valkey.io/commands/sdiffstore
 [[nodiscard]] command<std::int64_t> sdiffstore(std::string_view destination, const strings& keys);
 template <std::convertible_to<std::string_view>... More>

@@ -131,8 +131,8 @@ struct ranked_score {
 
 // --- adding and removing members -------------------------------------------------------------------------------------
 
-/// Sets the scores of members. Creates the sorted set if it does not exist. Returns how many members were added. Not
-/// repeated if its reply is lost, since the number would differ. Errors: ERR if a score is not a number.
+/// Sets the scores of members. Creates the sorted set if it does not exist. Returns how many members were added.
+/// Errors: ERR if a score is not a number.
 /// Source: https://valkey.io/commands/zadd
 [[nodiscard]] command<std::int64_t> zadd(std::string_view key, const scored_members& members,
                                          zadd_options options = {});
@@ -153,7 +153,7 @@ template <detail::plain_number Member>
 void zadd(std::string_view, double, Member, zadd_options = {}) = delete;  // write the member as text
 
 /// ZADD with INCR: increments the score of a member and returns the result; nullopt if the condition is not met. A
-/// member that does not exist counts as 0. Not repeated if its reply is lost.
+/// member that does not exist counts as 0.
 /// Source: https://valkey.io/commands/zadd
 [[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, double summand, std::string_view member,
                                                        zadd_if condition = zadd_if::always);
@@ -168,8 +168,7 @@ template <detail::text_or_encoded Member>
     return zadd_incr(key, summand, argument{member}.text(), condition);
 }
 
-/// Increments the score of a member and returns the result. A member that does not exist counts as 0. Not repeated if
-/// its reply is lost.
+/// Increments the score of a member and returns the result. A member that does not exist counts as 0.
 /// Source: https://valkey.io/commands/zincrby
 [[nodiscard]] command<double> zincrby(std::string_view key, double summand, std::string_view member);
 template <encoded_type Encoded>
@@ -183,8 +182,7 @@ template <detail::text_or_encoded Member>
 template <detail::plain_number Member>
 void zincrby(std::string_view, double, Member) = delete;  // write the member as text
 
-/// Removes members and returns how many existed. Deletes the key with its last member. Not repeated if its reply is
-/// lost.
+/// Removes members and returns how many existed. Deletes the key with its last member.
 /// Source: https://valkey.io/commands/zrem
 [[nodiscard]] command<std::int64_t> zrem(std::string_view key, const strings& members);
 template <class... More>
@@ -194,20 +192,19 @@ template <class... More>
 }
 
 /// Removes the members from index `first` to `last`, inclusive, and returns how many. 0 is the member with the lowest
-/// score, -1 the one with the highest. Not repeated if its reply is lost.
+/// score, -1 the one with the highest.
 /// Source: https://valkey.io/commands/zremrangebyrank
 [[nodiscard]] command<std::int64_t> zremrangebyrank(std::string_view key, std::int64_t first, std::int64_t last);
 
-/// Removes the members whose scores are in a range, and returns how many. Not repeated if its reply is lost. Example:
-/// `zremrangebyscore("k", {.max = 5})`
+/// Removes the members whose scores are in a range, and returns how many. Example: `zremrangebyscore("k", {.max = 5})`
 /// Source: https://valkey.io/commands/zremrangebyscore
 [[nodiscard]] command<std::int64_t> zremrangebyscore(std::string_view key, score_range range);
 
-/// Removes the members in a range, and returns how many. Not repeated if its reply is lost.
+/// Removes the members in a range, and returns how many.
 /// Source: https://valkey.io/commands/zremrangebylex
 [[nodiscard]] command<std::int64_t> zremrangebylex(std::string_view key, lex_range range);
 
-/// Removes and returns the member with the lowest score; nullopt if there is none. Not repeated if its reply is lost.
+/// Removes and returns the member with the lowest score; nullopt if there is none.
 /// Source: https://valkey.io/commands/zpopmin
 [[nodiscard]] inline command<std::optional<scored_member>> zpopmin(std::string_view key) {
     return command<std::optional<scored_member>>{std::in_place, command_id::zpopmin, key};
@@ -215,7 +212,7 @@ template <class... More>
 /// Removes and returns up to `count` members (0 or more), starting with the lowest score; empty if there are none.
 [[nodiscard]] command<member_scores> zpopmin(std::string_view key, std::int64_t count);
 
-/// Removes and returns the member with the highest score; nullopt if there is none. Not repeated if its reply is lost.
+/// Removes and returns the member with the highest score; nullopt if there is none.
 /// Source: https://valkey.io/commands/zpopmax
 [[nodiscard]] inline command<std::optional<scored_member>> zpopmax(std::string_view key) {
     return command<std::optional<scored_member>>{std::in_place, command_id::zpopmax, key};
@@ -224,13 +221,12 @@ template <class... More>
 [[nodiscard]] command<member_scores> zpopmax(std::string_view key, std::int64_t count);
 
 /// Removes and returns up to `count` members (1 or more) with the lowest or highest scores of the first sorted set that
-/// is not empty; nullopt if all are empty. Not repeated if its reply is lost.
+/// is not empty; nullopt if all are empty.
 /// Source: https://valkey.io/commands/zmpop
 [[nodiscard]] command<std::optional<popped_members>> zmpop(const strings& keys, score_end from, std::int64_t count = 1);
 
 /// Removes and returns the member with the lowest score of the first sorted set that is not empty. If all are empty,
-/// waits for a member; nullopt if none arrives in time. Uses an exclusive connection (see above). Not repeated if its
-/// reply is lost.
+/// waits for a member; nullopt if none arrives in time. Uses an exclusive connection (see above).
 /// @param timeout  at least 1 ms; 0: no limit. It is added to `config::command_timeout`
 /// Source: https://valkey.io/commands/bzpopmin
 [[nodiscard]] command<std::optional<popped_member>> bzpopmin(const strings& keys, std::chrono::milliseconds timeout);
@@ -338,7 +334,7 @@ template <class... More>
                                                         zrange_options options = {});
 
 /// Stores the result of zrange as a sorted set and returns the number of its members. Replaces an existing destination,
-/// or deletes it if the result is empty. Not repeated if its reply is lost, since the destination may be the source.
+/// or deletes it if the result is empty.
 /// Source: https://valkey.io/commands/zrangestore
 [[nodiscard]] command<std::int64_t> zrangestore(std::string_view destination, std::string_view source,
                                                 std::int64_t first, std::int64_t last,
@@ -436,8 +432,7 @@ template <std::convertible_to<std::string_view>... More>
 }
 
 /// Stores the result of zunion as a sorted set and returns the number of its members. Replaces an existing destination,
-/// or deletes it if the result is empty. Not repeated if its reply is lost, since the destination may be one of the
-/// sources.
+/// or deletes it if the result is empty.
 /// Source: https://valkey.io/commands/zunionstore
 [[nodiscard]] command<std::int64_t> zunionstore(std::string_view destination, const strings& keys,
                                                 zcombine_options options = {});

@@ -54,10 +54,10 @@ struct xadd_options {
     stream_trim trim = {};
 };
 
-/// Adds an entry to a stream and returns its ID. Creates the stream if it does not exist. Not repeated if its reply is
-/// lost. Errors: ERR if the ID is not higher than the last one. Throws `exception` with `invalid_argument` if `trim`
-/// has both `max_length` and `min_id`. Example: `xadd("log", {{"what", "login"}}, {.trim = {.max_length = 1000,
-/// .approximately = true}})` Source: https://valkey.io/commands/xadd
+/// Adds an entry to a stream and returns its ID. Creates the stream if it does not exist. Errors: ERR if the ID is not
+/// higher than the last one. Throws `exception` with `invalid_argument` if `trim` has both `max_length` and `min_id`.
+/// Example: `xadd("log", {{"what", "login"}}, {.trim = {.max_length = 1000, .approximately = true}})` Source:
+/// https://valkey.io/commands/xadd
 [[nodiscard]] command<std::string> xadd(std::string_view key, const string_pairs& fields, xadd_options options = {});
 /// The same with the ID where the server has it. Example: `xadd("log", "*", {{"what", "login"}})`
 template <std::convertible_to<std::string_view> Id>
@@ -70,14 +70,14 @@ template <std::convertible_to<std::string_view> Id>
 [[nodiscard]] command<std::optional<std::string>> xadd_if_exists(std::string_view key, const string_pairs& fields,
                                                                  xadd_options options = {});
 
-/// Removes the oldest entries and returns how many. Not repeated if its reply is lost. Example: `xtrim("log",
-/// {.max_length = 1000})` Throws `exception` with `invalid_argument` unless exactly one of `max_length` and `min_id` is
-/// set. Source: https://valkey.io/commands/xtrim
+/// Removes the oldest entries and returns how many. Example: `xtrim("log", {.max_length = 1000})` Throws `exception`
+/// with `invalid_argument` unless exactly one of `max_length` and `min_id` is set. Source:
+/// https://valkey.io/commands/xtrim
 [[nodiscard]] command<std::int64_t> xtrim(std::string_view key, stream_trim trim);
 template <detail::plain_number Number>
 void xtrim(std::string_view, Number) = delete;  // write xtrim(key, {.max_length = 1000})
 
-/// Deletes entries and returns how many existed. Not repeated if its reply is lost.
+/// Deletes entries and returns how many existed.
 /// Source: https://valkey.io/commands/xdel
 [[nodiscard]] command<std::int64_t> xdel(std::string_view key, const strings& ids);
 template <std::convertible_to<std::string_view>... More>
@@ -97,8 +97,7 @@ struct xsetid_options {
     std::string_view max_deleted_id = {};            ///< the highest deleted ID; by default unchanged
 };
 
-/// Sets the last ID of a stream. Not repeated if its reply is lost. Errors: ERR if the stream does not exist or has an
-/// entry with a higher ID.
+/// Sets the last ID of a stream. Errors: ERR if the stream does not exist or has an entry with a higher ID.
 /// Source: https://valkey.io/commands/xsetid
 [[nodiscard]] command<void> xsetid(std::string_view key, std::string_view last_id, xsetid_options options = {});
 
@@ -148,9 +147,9 @@ struct xreadgroup_options {
 };
 
 /// Reads from streams as a consumer of a group. The ID ">" returns entries that were not delivered to the group yet;
-/// they become pending. Another ID returns the consumer's own pending entries after that ID. Not repeated if its reply
-/// is lost. Example: `xreadgroup("group", "me", {{"log", ">"}}, {.count = 10})` Errors: NOGROUP if the stream or the
-/// group does not exist; `cross_slot` if the keys are in different slots.
+/// they become pending. Another ID returns the consumer's own pending entries after that ID. Example:
+/// `xreadgroup("group", "me", {{"log", ">"}}, {.count = 10})` Errors: NOGROUP if the stream or the group does not
+/// exist; `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/xreadgroup
 [[nodiscard]] command<std::vector<stream_batch>> xreadgroup(std::string_view group, std::string_view consumer,
                                                             const string_pairs& keys_and_ids,
@@ -163,7 +162,7 @@ template <std::convertible_to<std::string_view> Key>
     return xreadgroup(group, consumer, {{key, id}}, options);
 }
 
-/// Acknowledges entries and returns how many were pending. Not repeated if its reply is lost.
+/// Acknowledges entries and returns how many were pending.
 /// Source: https://valkey.io/commands/xack
 [[nodiscard]] command<std::int64_t> xack(std::string_view key, std::string_view group, const strings& ids);
 template <std::convertible_to<std::string_view>... More>
@@ -187,15 +186,14 @@ struct xclaim_options {
 };
 
 /// Assigns pending entries to another consumer if their last delivery was at least `min_idle` ago, and returns them.
-/// Entries that no longer exist in the stream are removed from the pending ones. Not repeated if its reply is lost.
-/// Errors: NOGROUP. Throws `exception` with `invalid_argument` if both `idle` and `delivered_at` are set.
+/// Entries that no longer exist in the stream are removed from the pending ones. Errors: NOGROUP. Throws `exception`
+/// with `invalid_argument` if both `idle` and `delivered_at` are set.
 /// Source: https://valkey.io/commands/xclaim
 [[nodiscard]] command<std::vector<stream_entry>> xclaim(std::string_view key, std::string_view group,
                                                         std::string_view consumer, std::chrono::milliseconds min_idle,
                                                         const strings& ids, xclaim_options options = {});
 
-/// XCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries. Not repeated if its reply
-/// is lost.
+/// XCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries.
 /// Source: https://valkey.io/commands/xclaim
 [[nodiscard]] command<std::vector<std::string>> xclaim_justid(std::string_view key, std::string_view group,
                                                               std::string_view consumer,
@@ -221,15 +219,14 @@ struct xautoclaim_options {
     std::int64_t count = 100;  ///< the approximate maximum number of entries to claim
 };
 
-/// Assigns pending entries to a consumer, starting at an ID, if their last delivery was at least `min_idle` ago. Not
-/// repeated if its reply is lost. Errors: NOGROUP.
+/// Assigns pending entries to a consumer, starting at an ID, if their last delivery was at least `min_idle` ago.
+/// Errors: NOGROUP.
 /// Source: https://valkey.io/commands/xautoclaim
 [[nodiscard]] command<claimed_entries> xautoclaim(std::string_view key, std::string_view group,
                                                   std::string_view consumer, std::chrono::milliseconds min_idle,
                                                   std::string_view start = "0-0", xautoclaim_options options = {});
 
-/// XAUTOCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries. Not repeated if its
-/// reply is lost.
+/// XAUTOCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries.
 /// Source: https://valkey.io/commands/xautoclaim
 [[nodiscard]] command<claimed_ids> xautoclaim_justid(std::string_view key, std::string_view group,
                                                      std::string_view consumer, std::chrono::milliseconds min_idle,
@@ -276,26 +273,24 @@ struct xgroup_create_options {
                                                     ///< server computes its lag
 };
 
-/// Creates a group that receives the entries after an ID: "0" for all, "$" for new ones. Not repeated if its reply is
-/// lost. Errors: BUSYGROUP if the group exists; ERR if the stream does not exist.
+/// Creates a group that receives the entries after an ID: "0" for all, "$" for new ones. Errors: BUSYGROUP if the group
+/// exists; ERR if the stream does not exist.
 /// Source: https://valkey.io/commands/xgroup-create
 [[nodiscard]] command<void> xgroup_create(std::string_view key, std::string_view group, std::string_view after,
                                           xgroup_create_options options = {});
 
-/// Creates a consumer in a group; false if it exists. Not required: reading also creates the consumer. Not repeated if
-/// its reply is lost. Errors: NOGROUP.
+/// Creates a consumer in a group; false if it exists. Not required: reading also creates the consumer. Errors: NOGROUP.
 /// Source: https://valkey.io/commands/xgroup-createconsumer
 [[nodiscard]] command<bool> xgroup_createconsumer(std::string_view key, std::string_view group,
                                                   std::string_view consumer);
 
 /// Deletes a consumer and returns how many pending entries it had. These are no longer pending, so no other consumer
-/// can claim them. Not repeated if its reply is lost. Errors: NOGROUP.
+/// can claim them. Errors: NOGROUP.
 /// Source: https://valkey.io/commands/xgroup-delconsumer
 [[nodiscard]] command<std::int64_t> xgroup_delconsumer(std::string_view key, std::string_view group,
                                                        std::string_view consumer);
 
-/// Deletes a group with its consumers and pending entries; false if it does not exist. Not repeated if its reply is
-/// lost.
+/// Deletes a group with its consumers and pending entries; false if it does not exist.
 /// Source: https://valkey.io/commands/xgroup-destroy
 [[nodiscard]] command<bool> xgroup_destroy(std::string_view key, std::string_view group);
 
@@ -304,8 +299,7 @@ struct xgroup_setid_options {
     std::optional<std::int64_t> entries_read = {};  ///< as for xgroup_create
 };
 
-/// Sets the last delivered ID of a group, so that it receives the entries after that ID. Not repeated if its reply is
-/// lost. Errors: NOGROUP.
+/// Sets the last delivered ID of a group, so that it receives the entries after that ID. Errors: NOGROUP.
 /// Source: https://valkey.io/commands/xgroup-setid
 [[nodiscard]] command<void> xgroup_setid(std::string_view key, std::string_view group, std::string_view after,
                                          xgroup_setid_options options = {});

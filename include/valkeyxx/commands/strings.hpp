@@ -23,9 +23,9 @@ namespace valkeyxx::commands {
 /// Options of SET. At most one of `condition` and `if_equal`, and one of `expiry`, `keep_ttl` and `expire_at`, can be
 /// set; otherwise the server returns an error.
 struct set_options {
-    /// Set the value only if the key exists, or only if it does not. Such a SET is not repeated if its reply is lost.
+    /// Set the value only if the key exists, or only if it does not.
     set_if condition = set_if::always;
-    /// Set the value only if the key has this value. Such a SET is not repeated if its reply is lost. Since Valkey 8.1.
+    /// Set the value only if the key has this value. Since Valkey 8.1.
     std::optional<std::string_view> if_equal = {};
     /// The time to live, at least 1 ms. By default, the key does not expire.
     std::optional<std::chrono::milliseconds> expiry = {};
@@ -59,32 +59,29 @@ void set(std::string_view, const argument&, Number) = delete;  // write the time
 
 /// SET with GET: sets the value and returns the previous one; nullopt if the key did not exist. With a condition, this
 /// also shows whether the value was set: with `does_not_exist`, nullopt means that it was; with `exists`, that it was
-/// not. Not repeated if its reply is lost. Errors: WRONGTYPE if the previous value is not a string; the key is not
-/// changed then.
+/// not. Errors: WRONGTYPE if the previous value is not a string; the key is not changed then.
 /// Source: https://valkey.io/commands/set
 [[nodiscard]] command<std::optional<std::string>> set_get(std::string_view key, const argument& value,
                                                           set_options options = {});
 
-/// Deletes a key if it has this value; otherwise returns false. Not repeated if its reply is lost. Since Valkey 9.0.
+/// Deletes a key if it has this value; otherwise returns false. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/delifeq
 [[nodiscard]] inline command<bool> delifeq(std::string_view key, const argument& value) {
     return command<bool>{std::in_place, command_id::delifeq, std::array{key, value.text()},
                          encoded_command::keys::first};
 }
 
-/// Returns the value of a key and deletes the key; nullopt if the key does not exist. Not repeated if its reply is
-/// lost.
+/// Returns the value of a key and deletes the key; nullopt if the key does not exist.
 /// Source: https://valkey.io/commands/getdel
 [[nodiscard]] inline command<std::optional<std::string>> getdel(std::string_view key) {
     return command<std::optional<std::string>>{std::in_place, command_id::getdel, key};
 }
 
-/// Returns the value of a key and sets its time to live, at least 1 ms; nullopt if the key does not exist. Not repeated
-/// if its reply is lost.
+/// Returns the value of a key and sets its time to live, at least 1 ms; nullopt if the key does not exist.
 /// Source: https://valkey.io/commands/getex
 [[nodiscard]] command<std::optional<std::string>> getex(std::string_view key, std::chrono::milliseconds expiry);
 /// The same with the time at which the key expires, by the server's clock. If that time has passed, the key is deleted.
-/// Rounded down to milliseconds. Not repeated if its reply is lost.
+/// Rounded down to milliseconds.
 /// Source: https://valkey.io/commands/getex
 [[nodiscard]] command<std::optional<std::string>> getex(std::string_view key, unix_time expire_at);
 /// GETEX with PERSIST: returns the value of a key and removes its time to live; nullopt if the key does not exist.
@@ -118,16 +115,15 @@ template <encoded_type Encoded>
     return strlen(std::string_view{key});
 }
 
-/// Appends text to a value and returns the new length in bytes. Creates the key if it does not exist. Not repeated if
-/// its reply is lost.
+/// Appends text to a value and returns the new length in bytes. Creates the key if it does not exist.
 /// Source: https://valkey.io/commands/append
 [[nodiscard]] inline command<std::int64_t> append(std::string_view key, const argument& text) {
     return command<std::int64_t>{std::in_place, command_id::append, std::array{key, text.text()},
                                  encoded_command::keys::first};
 }
 
-/// Increments the integer value of a key by one and returns the result. A key that does not exist counts as 0. Not
-/// repeated if its reply is lost. Errors: ERR if the value is not an integer or would overflow.
+/// Increments the integer value of a key by one and returns the result. A key that does not exist counts as 0. Errors:
+/// ERR if the value is not an integer or would overflow.
 /// Source: https://valkey.io/commands/incr
 [[nodiscard]] inline command<std::int64_t> incr(std::string_view key) {
     return command<std::int64_t>{std::in_place, command_id::incr, key};
@@ -180,8 +176,8 @@ template <class Flat>
     return command<bool>{std::in_place, command_id::mset, flat, encoded_command::keys::every_other};
 }
 
-/// Sets the values of several keys atomically if none of the keys exists; otherwise returns false. Not repeated if its
-/// reply is lost. Errors: `cross_slot` if the keys are in different slots.
+/// Sets the values of several keys atomically if none of the keys exists; otherwise returns false. Errors: `cross_slot`
+/// if the keys are in different slots.
 /// Source: https://valkey.io/commands/msetnx
 [[nodiscard]] inline command<bool> msetnx(const string_pairs& values) {
     return command<bool>{std::in_place, command_id::msetnx, values.view(), encoded_command::keys::every_other};
@@ -190,8 +186,7 @@ template <class Flat>
 /// Options of MSETEX. At most one of `expiry`, `keep_ttl` and `expire_at` can be set; otherwise the server returns an
 /// error.
 struct msetex_options {
-    /// Set the values only if all keys exist, or only if none does. Such an MSETEX is not repeated if its reply is
-    /// lost.
+    /// Set the values only if all keys exist, or only if none does.
     set_if condition = set_if::always;
     /// The time to live, at least 1 ms. By default, the keys do not expire.
     std::optional<std::chrono::milliseconds> expiry = {};
@@ -249,8 +244,8 @@ struct lcs_idx_options {
 [[nodiscard]] command<lcs_matches> lcs_idx(std::string_view first, std::string_view second,
                                            lcs_idx_options options = {});
 
-/// Sets the value of a key if the key does not exist; otherwise returns false. Not repeated if its reply is lost.
-/// Deprecated: use set with `set_if::does_not_exist`.
+/// Sets the value of a key if the key does not exist; otherwise returns false. Deprecated: use set with
+/// `set_if::does_not_exist`.
 /// Source: https://valkey.io/commands/setnx
 [[nodiscard]] inline command<bool> setnx(std::string_view key, const argument& value) {
     return command<bool>{std::in_place, command_id::setnx, std::array{key, value.text()}, encoded_command::keys::first};
@@ -264,8 +259,7 @@ struct lcs_idx_options {
 /// Source: https://valkey.io/commands/psetex
 [[nodiscard]] command<void> psetex(std::string_view key, std::chrono::milliseconds expiry, const argument& value);
 
-/// Sets the value of a key and returns the previous one; nullopt if the key did not exist. Not repeated if its reply is
-/// lost. Deprecated: use set_get.
+/// Sets the value of a key and returns the previous one; nullopt if the key did not exist. Deprecated: use set_get.
 /// Source: https://valkey.io/commands/getset
 [[nodiscard]] inline command<std::optional<std::string>> getset(std::string_view key, const argument& value) {
     return command<std::optional<std::string>>{std::in_place, command_id::getset, std::array{key, value.text()},

@@ -13,8 +13,7 @@ namespace valkeyxx {
 
 namespace commands {
 
-/// The condition for setting a time to live. With a condition other than `always`, a command is not repeated if its
-/// reply is lost.
+/// The condition for setting a time to live.
 enum class expire_if : std::uint8_t {
     always,
     has_none,  ///< the key or field has no time to live (NX)

@@ -4,7 +4,7 @@
 //   cluster.execute(bf_reserve("seen", {.capacity = 1'000'000, .error_rate = 0.001}));
 //   bool is_new = cluster.execute(bf_add("seen", url));
 //
-// Writes are not repeated if their reply is lost. Source: https://valkey.io/topics/bloomfilters
+// Source: https://valkey.io/topics/bloomfilters
 #pragma once
 
 #include <cstdint>

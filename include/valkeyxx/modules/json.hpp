@@ -139,8 +139,7 @@ namespace valkeyxx::commands {
 /// Stores a whole document.
 [[nodiscard]] command<void> json_set(std::string_view key, const json_argument& json);
 
-/// Replaces the values at the path, or adds a member to an object. Returns false if `when` is not met. Not repeated if
-/// its reply is lost and it has a condition, or a path with a filter or `..`.
+/// Replaces the values at the path, or adds a member to an object. Returns false if `when` is not met.
 ///
 /// True does not prove a write: valkey-json also reports success if a filter, wildcard, slice or `..` selects nothing,
 /// or an index meets no array, whatever `when` is. To know, use json_set_if_match().

@@ -85,12 +85,12 @@ struct index_info {
 
 namespace valkeyxx::commands {
 
-/// Creates an index. The server adds existing keys in the background. Not repeated if its reply is lost. Errors:
-/// `server_error` if it exists. Throws `exception` with `invalid_argument` for a field name that no query could use.
+/// Creates an index. The server adds existing keys in the background. Errors: `server_error` if it exists. Throws
+/// `exception` with `invalid_argument` for a field name that no query could use.
 [[nodiscard]] command<void> ft_create(std::string_view index, const search::indexed_keys& keys,
                                       const std::vector<search::index_field>& fields);
 
-/// Removes an index, but not its documents. Not repeated if its reply is lost. Errors: `server_error` if it is missing.
+/// Removes an index, but not its documents. Errors: `server_error` if it is missing.
 [[nodiscard]] command<void> ft_dropindex(std::string_view index);
 
 /// Errors: `server_error` if the index does not exist.

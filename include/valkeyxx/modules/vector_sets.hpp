@@ -101,7 +101,7 @@ encoded_command vgetattr(std::string_view key, const argument& element);
 
 namespace valkeyxx::commands {
 
-/// Adds an element, or replaces its vector. Returns true if it is new. Not repeated if its reply is lost.
+/// Adds an element, or replaces its vector. Returns true if it is new.
 [[nodiscard]] command<bool> vadd(std::string_view key, const argument& element, std::span<const float> vector,
                                  const vadd_options& options = {});
 
@@ -113,7 +113,7 @@ namespace valkeyxx::commands {
 [[nodiscard]] command<std::vector<similar_element>> vsim_element(std::string_view key, const argument& element,
                                                                  const vsim_options& options = {});
 
-/// Removes an element. Returns false if it did not exist. Not repeated if its reply is lost.
+/// Removes an element. Returns false if it did not exist.
 [[nodiscard]] command<bool> vrem(std::string_view key, const argument& element);
 
 /// Returns the vector of an element, as far as the quantization has kept it; nullopt if it does not exist.

@@ -71,8 +71,7 @@ bool take_effect_once(engine& e, request& r) {
     if (features::is_of_pattern(r.facts()) && r.is_part()) return true;  // a once_call sends it without its record
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
     // The parts of a command with a target come here one by one.
-    if (!named && (r.route.substitute || r.own().repeatable())) return true;
-    if (!named && !features::needs_record(r.facts(), r.bytes())) return true;
+    if (!named && (r.route.substitute || r.own().repeatable() || !routing::harmful_twice(r.facts()))) return true;
 
     const char* why = nullptr;
     if (r.route.session != nullptr) {
@@ -86,7 +85,6 @@ bool take_effect_once(engine& e, request& r) {
     if (asked_for)
         return e.refuse_argument(
             r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
-    r.facts().repeatable = false;  // also a SET runs at most once without its record
     if (deserves_warning(e, r)) once_of(e).tell_unsupported(r, why);
     return true;
 }

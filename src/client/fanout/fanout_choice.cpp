@@ -14,8 +14,8 @@ namespace valkeyxx::clients {
 namespace {
 
 bool asks_for_record(const request& r) noexcept {
-    const bool writes = routing::harmful_twice(r.facts()) || r.facts().info->has(command_flags::write);
-    return r.facts().how == handling::named_once || (r.wants(demand::exactly_once) && writes);
+    return r.facts().how == handling::named_once ||
+           (r.wants(demand::exactly_once) && routing::harmful_twice(r.facts()));
 }
 
 // The first argument of an unknown command counts as its key.

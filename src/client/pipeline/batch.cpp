@@ -108,8 +108,8 @@ features::once_member batch::member_at(std::size_t index, std::forward_list<std:
     if (entry.facts.how == handling::script) bytes = scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
     features::once_member made = features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0);
     made.borrowed = p.wire_size() - entry.size;
-    made.is_confirmed = replicas_for(index) != 0 || (engine_->settings().min_replicas_acknowledging != 0 &&
-                                                     features::needs_record(entry.facts, bytes));
+    made.is_confirmed = replicas_for(index) != 0 ||
+                        (engine_->settings().min_replicas_acknowledging != 0 && routing::harmful_twice(entry.facts));
     return made;
 }
 

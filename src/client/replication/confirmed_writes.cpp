@@ -72,8 +72,7 @@ void confirmed_writes::choose_replicas(request& r) {
 void confirmed_writes::begin_write(const request& r) {
     const command_facts& facts = r.facts();
     if (!written_.has_begun()) {
-        if (!r.is_confirmed()) return;
-        if (routing::second_run_of(facts) != routing::second_run::overwrites && !routing::is_reading_transaction(facts))
+        if (!r.is_confirmed() || !routing::is_repeated_if_unconfirmed(facts, r.own(), engine_.settings().repeat))
             return;
         written_.begin();
     }
@@ -248,15 +247,13 @@ bool confirmed_writes::has_other_write(const replica_wait& asking, routing::orde
            });
 }
 
-// A second run must be passed on to the replicas or only read, and must not undo or see a later write.
+// A second run must not undo or see a later write.
 bool confirmed_writes::may_repeat(const request& write) const noexcept {
     if (engine_.closed() || write.session() != nullptr) return false;
     if (!engine_.recovery().may_be_retried(write)) return false;
-    if (write.facts().how == handling::once_record) return true;
-    if (!routing::is_replicated_each_time(write.facts()) && !routing::is_reading_transaction(write.facts()))
-        return false;
-    const bool has_no_order = !write.has_caller() && (engine_.is_synchronous() || write.own().apart());
-    if (write.is_wrapped() || has_no_order) return true;
+    if (write.facts().how == handling::once_record || write.is_wrapped()) return true;
+    if (!routing::is_repeated_if_unconfirmed(write.facts(), write.own(), engine_.settings().repeat)) return false;
+    if (!write.has_caller() && (engine_.is_synchronous() || write.own().apart())) return true;  // it has no order
     return written_.has_begun() && !written_.follow(write.facts(), write.bytes(), write.number());
 }
 

@@ -23,7 +23,7 @@ constexpr std::size_t most_bytes = 1'048'576;
 // do so, too.
 bool runs_once(const once_member& c, once_scope which) {
     if (c.facts->how == handling::named_once) return true;
-    return (which == once_scope::writes || c.marked) && needs_record(*c.facts, c.bytes);
+    return (which == once_scope::writes || c.marked) && routing::harmful_twice(*c.facts);
 }
 
 struct slot_groups {
@@ -34,9 +34,9 @@ struct slot_groups {
     bool has_record = false;       // one of its commands takes effect once
 };
 
-// How much a command matters for its group.
-int weight_of(const command_facts& c) noexcept {
-    return routing::harmful_twice(c) ? 2 : c.info->has(command_flags::readonly) ? 0 : 1;
+// A group is known by the first of its commands that needs the record.
+bool matters_more(const command_facts& added, const command_facts& so_far) noexcept {
+    return routing::harmful_twice(added) && !routing::harmful_twice(so_far);
 }
 
 bool can_join(const once_member& c, bool one_server) {
@@ -50,7 +50,7 @@ void add(once_group& group, std::uint32_t index, std::span<const once_member> al
     const command_facts& so_far = *all[group.harmful].facts;
     group.commands.push_back(index);
     group.spans_slots = group.spans_slots || added.route == key_route::cross_slot || added.slot != so_far.slot;
-    if (weight_of(added) > weight_of(so_far)) group.harmful = index;
+    if (matters_more(added, so_far)) group.harmful = index;
 }
 
 // A request for several slots waits for the reply to the one before it. So a pipeline has only a few small ones.
@@ -136,7 +136,7 @@ void divide_by_key(const once_group& part, MemberAt member_at, std::vector<once_
             into.push_back({.commands = {}, .harmful = index, .spans_slots = c.facts->route == key_route::cross_slot});
         }
         into.back().commands.push_back(index);
-        if (weight_of(*c.facts) > weight_of(*member_at(into.back().harmful).facts)) into.back().harmful = index;
+        if (matters_more(*c.facts, *member_at(into.back().harmful).facts)) into.back().harmful = index;
     }
 }
 

@@ -33,7 +33,7 @@ once_member member_of_pipeline(std::string_view bytes, const command_facts& fact
 /// The slots whose commands are grouped.
 enum class once_scope : std::uint8_t {
     marked,  ///< those with a write that the caller has marked
-    writes,  ///< all with a write that needs_record()
+    writes,  ///< all with a command that is routing::harmful_twice()
 };
 
 /// Which keys of a slot are known to be on the same server.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 #include <vector>
 
 #include "command_core/keys.hpp"
@@ -37,15 +38,6 @@ bool has_effect_twice(const command_facts& command) noexcept {
             command.info->id == command_id::spublish);
 }
 
-bool needs_record(const command_facts& command, std::string_view request) {
-    if (routing::harmful_twice(command)) return true;
-    if (is_of_pattern(command)) return false;
-    if (command.how != handling::transaction) return routing::is_replicated(command);
-    return std::ranges::any_of(routing::queued_in(request), [](std::string_view each) {
-        return routing::is_replicated({.info = &entry_of(routing::words_of(each))});
-    });
-}
-
 bool is_slot_refusal(std::string_view error) noexcept {
     return error.starts_with("CROSSSLOT ");
 }
@@ -62,15 +54,17 @@ bool is_malformed(const once_member& command) noexcept {
 const char* once_obstacle(const once_member& command, bool one_server) {
     const listed_command& info = *command.facts->info;
     if (info.id == command_id::raw) return "the client does not know the command";
-    if (count_words(command.bytes).count > most_words) return "scripts cannot run commands with so many arguments";
-    if (is_malformed(command)) return "it has the wrong number of arguments";
+    const std::size_t words = count_words(command.bytes).count;
+    if (words > most_words) return "scripts cannot run commands with so many arguments";
+    if (is_malformed(command)) return "it has too few arguments";
+    // If the server refuses them, a script would go on with the rest of a transaction.
+    if (info.arity > 0 && std::cmp_greater(words, info.arity)) return "it has more arguments than the client knows";
     const key_route route = command.facts->route;
     if (route == key_route::cross_slot && !one_server) return "it has keys of several slots";
     if ((route != key_route::slot && route != key_route::cross_slot) || info.keys.empty()) return "it has no key";
     if (info.has(command_flags::hash_script)) return nullptr;
     if (has_program(*command.facts)) {
-        const auto words = routing::words_of(command.bytes);
-        return words.size() > 1 && words[1].starts_with("#!") ? "its script has flags (#!)" : nullptr;
+        return routing::words_of(command.bytes)[1].starts_with("#!") ? "its script has flags (#!)" : nullptr;
     }
     if (info.has(command_flags::noscript) || may_block(command)) return "scripts cannot run it";
     if (info.id == command_id::bitfield || info.id == command_id::bitfield_ro)

@@ -35,10 +35,6 @@ struct once_member {
 /// server.
 bool has_effect_twice(const command_facts& command) noexcept;
 
-/// Whether the command or transaction needs a record to take effect exactly once. That includes a write that is safe to
-/// repeat, such as SET, since its second run can undo the write of another client.
-bool needs_record(const command_facts& command, std::string_view request);
-
 /// Whether it is a call of a lock or another pattern. These need only the rights that their pages list, and must work
 /// while their slot moves. So they run without a record if the server refuses it.
 inline bool is_of_pattern(const command_facts& command) noexcept {
@@ -64,7 +60,7 @@ inline bool needs_memory(const listed_command& command) noexcept {
     return command.has(command_flags::denyoom) || command.has(command_flags::hash_script);
 }
 
-/// Whether the server refuses the command for the number of its words.
+/// Whether every server refuses the command, since it has too few words.
 bool is_malformed(const once_member& command) noexcept;
 
 /// A name for a command that the user has chosen. It follows the command in its bytes, in the form of another request.

@@ -5,8 +5,8 @@
 
 #include "command_core/module_table.hpp"
 #include "features/exactly_once/once_script.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/retry/order_key.hpp"
-#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::features {
 namespace {

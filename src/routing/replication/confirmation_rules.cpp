@@ -9,6 +9,7 @@
 #include "routing/own_queries.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/repeat_rule.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::routing {
@@ -20,7 +21,7 @@ enum class proof : std::uint8_t { none, any, not_null, above_zero, simple_string
 
 proof proof_for(const command_facts& command) noexcept {
     if (command.how == handling::blocks) return proof::none;
-    if (is_replicated_each_time(command)) return proof::any;
+    if (command.how == handling::once_script) return proof::any;
     switch (command.info->id) {
         case command_id::incr:
         case command_id::incrby:
@@ -47,6 +48,7 @@ proof proof_for(const command_facts& command) noexcept {
         case command_id::del:
         case command_id::unlink:
         case command_id::setnx:
+        case command_id::msetex:
         case command_id::hsetnx:
         case command_id::hdel:
         case command_id::sadd:
@@ -60,7 +62,7 @@ proof proof_for(const command_facts& command) noexcept {
         case command_id::pexpire:
         case command_id::persist:
             return proof::above_zero;
-        case command_id::set:  // with a condition; with GET, the reply is a bulk string
+        case command_id::set:  // null if its condition is not met; with GET, the reply is a bulk string
             return proof::simple_string;
         default:
             return proof::none;
@@ -97,6 +99,11 @@ bool is_confirmed_by_default(const command_facts& command) noexcept {
 int replicas_for(const command_facts& command, detail::call_options own, int of_client) noexcept {
     if (own.replicas() != 0) return can_be_confirmed(command) ? own.replicas() : 0;
     return of_client != 0 && !own.unconfirmed() && is_confirmed_by_default(command) ? of_client : 0;
+}
+
+bool is_repeated_if_unconfirmed(const command_facts& command, detail::call_options own, repeat_policy policy) noexcept {
+    if (command.how == handling::blocks || is_pop_without_destination(command)) return false;
+    return is_reading_transaction(command) || own.repeatable() || is_repeated_by(policy, command);
 }
 
 bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept {

@@ -8,6 +8,7 @@
 #include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/command.hpp>
+#include <valkeyxx/config.hpp>
 #include <valkeyxx/error.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
@@ -27,6 +28,11 @@ namespace valkeyxx::routing {
 /// How many replicas must have the command before it succeeds.
 /// @param of_client  config::confirmed_by
 [[nodiscard]] int replicas_for(const command_facts& command, detail::call_options own, int of_client) noexcept;
+
+/// Whether a command without a record may be sent again if it has run, and its confirmation has failed. A second pop
+/// would hide that the element of the first one is lost.
+[[nodiscard]] bool is_repeated_if_unconfirmed(const command_facts& command, detail::call_options own,
+                                              repeat_policy policy) noexcept;
 
 /// Whether a run with this reply has certainly been passed on to the replicas. Since Redis 7.2, WAIT only waits for
 /// such runs of its own connection, and never for a command that had to block.

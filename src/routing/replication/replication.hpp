@@ -3,7 +3,6 @@
 
 #include "command_core/table.hpp"
 #include "routing/retry/program_error.hpp"
-#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/command.hpp>
 
@@ -20,13 +19,6 @@ inline bool is_replicated(const command_facts& command) noexcept {
 /// The same, or the client does not know the command.
 inline bool may_be_replicated(const command_facts& command) noexcept {
     return is_replicated(command) || command.info == &info_of(command_id::raw);
-}
-
-/// Whether a second run is passed on, too. Otherwise it may change nothing, and WAIT after it does not wait for the
-/// effect of the first run.
-inline bool is_replicated_each_time(const command_facts& command) noexcept {
-    const second_run again = second_run_of(command);
-    return again == second_run::overwrites || again == second_run::skipped;
 }
 
 /// Whether it may publish a message, and yet succeed at a node that is a replica or has left the cluster.

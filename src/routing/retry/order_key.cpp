@@ -1,7 +1,6 @@
 #include "routing/retry/order_key.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "command_core/keys.hpp"
 #include "command_core/table.hpp"
@@ -10,21 +9,13 @@
 
 namespace valkeyxx::routing {
 
-const listed_command& entry_of_transaction(bool across_slots, bool only_reads) noexcept {
-    if (!across_slots && !only_reads) return info_of(command_id::exec);
-    static const auto entries = [] {
-        const listed_command& exec = info_of(command_id::exec);
-        std::array all{exec, exec, exec};
-        all[1].repeat = all[2].repeat = repeatable::read_only;
-        return all;
-    }();
-    if (!only_reads) return entries[0];
-    return across_slots ? entries[1] : entries[2];
+const listed_command& entry_across_slots() noexcept {
+    static const listed_command entry = info_of(command_id::exec);
+    return entry;
 }
 
 bool is_transaction_across_slots(const command_facts& command) noexcept {
-    return command.info->id == command_id::exec &&
-           command.info == &entry_of_transaction(true, command.info->repeat == repeatable::read_only);
+    return command.info->id == command_id::exec && command.info == &entry_across_slots();
 }
 
 bool spans_slots(const command_facts& command) noexcept {
@@ -61,7 +52,7 @@ std::vector<key_id> keys_named_by(const command_facts& command, std::string_view
     return keys;
 }
 
-std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request) {
+std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request, bool all_arguments) {
     std::vector<key_id> keys = keys_named_by(command, request);
     if (!keys.empty()) return keys;
     for (const auto each : command.how == handling::transaction ? queued_in(request) : std::vector{request}) {
@@ -69,7 +60,9 @@ std::vector<key_id> likely_keys_of(const command_facts& command, std::string_vie
         const listed_command* const info = listed(words);
         const auto own = info != nullptr ? keys_named_by({.info = info}, each) : std::vector<key_id>{};
         keys.insert(keys.end(), own.begin(), own.end());
-        if (info == nullptr && words.size() > 1) keys.push_back(id_of_key(words[1], key_slot(words[1])));
+        const std::size_t guessed = info != nullptr ? 0 : all_arguments ? words.size() : 2;
+        for (std::size_t i = 1; i < std::min(guessed, words.size()); ++i)
+            keys.push_back(id_of_key(words[i], key_slot(words[i])));
     }
     return keys;
 }

@@ -27,13 +27,12 @@ inline constexpr order_key messages = slot_count + 2;
     return a != no_slot && b != no_slot && (a == b || a == every_slot || b == every_slot);
 }
 
-/// The entry in the facts of a transaction.
-/// @param across_slots  the `slot` of its facts is only that of its first key
-/// @param only_reads    it may then run again as a single read does. It still runs at the primary
-[[nodiscard]] const listed_command& entry_of_transaction(bool across_slots, bool only_reads) noexcept;
+/// The entry in the facts of a transaction whose `slot` is only that of its first key.
+[[nodiscard]] const listed_command& entry_across_slots() noexcept;
 [[nodiscard]] bool is_transaction_across_slots(const command_facts& command) noexcept;
+/// It may run again as a single read does. It still runs at the primary.
 [[nodiscard]] inline bool is_reading_transaction(const command_facts& command) noexcept {
-    return command.how == handling::transaction && command.info->repeat == repeatable::read_only;
+    return command.how == handling::transaction && command.repeatable;
 }
 
 /// For a server without cluster mode: whether the command may read or write data in more than one slot.
@@ -63,7 +62,8 @@ using key_id = std::uint64_t;
 /// The keys of a command or transaction, each once. Empty if one of its commands names none, or is not known.
 [[nodiscard]] std::vector<key_id> keys_named_by(const command_facts& command, std::string_view request);
 
-/// The same, but the first argument of a command that is not known counts as its key.
-[[nodiscard]] std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request);
+/// The same, but the first argument of a command that is not known counts as its key, or all its arguments do.
+[[nodiscard]] std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request,
+                                                 bool all_arguments = false);
 
 }  // namespace valkeyxx::routing

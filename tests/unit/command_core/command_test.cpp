@@ -231,8 +231,8 @@ TEST(command_route, of_an_unknown_command_is_not_known_yet) {
 TEST(command_repeatability, is_the_tables) {
     EXPECT_TRUE(built(command_id::get, {"k"}, keys::first).facts().repeatable);
     EXPECT_TRUE(built(command_id::ping, {}, keys::none).facts().repeatable);
-    EXPECT_TRUE(built(command_id::mset, {"k", "v"}, keys::every_other).facts().repeatable);
-    EXPECT_TRUE(built(command_id::pexpire, {"k", "600000"}, keys::first).facts().repeatable);
+    EXPECT_FALSE(built(command_id::mset, {"k", "v"}, keys::every_other).facts().repeatable);
+    EXPECT_FALSE(built(command_id::pexpire, {"k", "600000"}, keys::first).facts().repeatable);
     EXPECT_FALSE(built(command_id::incr, {"k"}, keys::first).facts().repeatable);
     EXPECT_FALSE(built(command_id::del, {"k"}, keys::all).facts().repeatable);
     EXPECT_FALSE(built(command_id::hset, {"k", "f", "v"}, keys::first).facts().repeatable);
@@ -240,17 +240,10 @@ TEST(command_repeatability, is_the_tables) {
     EXPECT_TRUE(raw_of({"cluster", "slots"}).facts().repeatable);
 }
 
-TEST(command_repeatability, depends_on_options_and_on_nothing_that_spells_one) {
-    const std::pair<words, bool> cases[] = {
-        {{"k", "v"}, true},        {{"k", "v", "PX", "5"}, true},    {{"k", "v", "NX"}, false},
-        {{"k", "v", "xx"}, false}, {{"k", "v", "GET"}, false},       {{"k", "v", "PX", "5", "NX"}, false},
-        {{"NX", "GET"}, true},     {{"GET", "XX", "KEEPTTL"}, true},
-    };
-    for (const auto& [args, repeatable] : cases) {
-        EXPECT_EQ(built(command_id::set, args, keys::first).facts().repeatable, repeatable) << args.back();
-        words all{"SET"};
-        all.insert(all.end(), args.begin(), args.end());
-        EXPECT_EQ(raw_of(all).facts().repeatable, repeatable) << args.back();
+TEST(command_repeatability, of_xread_depends_on_where_it_begins) {
+    for (const std::string_view id : {"$", "0-0"}) {
+        EXPECT_EQ(built(command_id::xread, {"STREAMS", "k", id}, keys::by_table).facts().repeatable, id != "$");
+        EXPECT_EQ(raw_of({"XREAD", "STREAMS", "k", id}).facts().repeatable, id != "$");
     }
 }
 

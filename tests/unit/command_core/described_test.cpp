@@ -86,7 +86,7 @@ TEST(described, is_the_same_in_both_protocols) {
         EXPECT_EQ(c->info().name, "MOD.SET");
         EXPECT_EQ(c->info().arity, -2);
         EXPECT_TRUE(c->info().has(command_flags::write | command_flags::module));
-        EXPECT_EQ(c->info().repeat, repeatable::never);
+        EXPECT_FALSE(c->info().changes_nothing);
         EXPECT_EQ(c->info().request, request_policy::all_shards);
         EXPECT_EQ(c->info().response, response_policy::agg_sum);
         EXPECT_FALSE(c->hides_keys());
@@ -111,13 +111,13 @@ TEST(described, has_the_reach_that_its_tips_or_its_name_suggest) {
 }
 
 TEST(described, may_be_sent_again_only_if_it_reads) {
-    EXPECT_EQ(read({.flags = {"readonly"}})->info().repeat, repeatable::read_only);
-    EXPECT_EQ(read({.flags = {"readonly", "what is new"}})->info().repeat, repeatable::read_only);
+    EXPECT_TRUE(read({.flags = {"readonly"}})->info().changes_nothing);
+    EXPECT_TRUE(read({.flags = {"readonly", "what is new"}})->info().changes_nothing);
 }
 
 TEST(described, read_of_a_module_is_not_sent_again) {
     const auto c = read({.flags = {"readonly", "module"}});
-    EXPECT_EQ(c->info().repeat, repeatable::never);
+    EXPECT_FALSE(c->info().changes_nothing);
     EXPECT_TRUE(c->info().has(command_flags::readonly));
 }
 
@@ -133,7 +133,7 @@ TEST(described, has_the_range_of_keys_that_an_older_server_gives) {
     EXPECT_TRUE(keys_of(*older("write", 0, 0, 0), words).empty());
     EXPECT_TRUE(older("movablekeys", 1, 1, 1)->hides_keys());
     EXPECT_TRUE(older("write", 1, 1, 0)->hides_keys());
-    EXPECT_EQ(older("readonly", 1, 1, 1)->info().repeat, repeatable::never);  // it may belong to a module
+    EXPECT_FALSE(older("readonly", 1, 1, 1)->info().changes_nothing);  // it may belong to a module
 }
 
 TEST(described, finds_keys_after_words_and_numbers) {

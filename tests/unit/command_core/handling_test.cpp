@@ -34,6 +34,7 @@ TEST(handling, time_to_wait_is_where_each_command_has_it) {
     EXPECT_EQ(blocks({"BRPOP", "a", "0"}), for_ever);
     EXPECT_EQ(blocks({"BLMOVE", "a", "b", "LEFT", "RIGHT", "1"}), 1000ms);
     EXPECT_EQ(blocks({"BRPOPLPUSH", "a", "b", "3"}), 3000ms);
+    EXPECT_EQ(blocks({"BLMOVE", "a", "b", "LEFT", "RIGHT", "1", "NEWER", "7"}), 1000ms);
     EXPECT_EQ(blocks({"BZPOPMIN", "a", "1"}), 1000ms);
     EXPECT_EQ(blocks({"BLMPOP", "1.5", "1", "a", "LEFT"}), 1500ms);
     EXPECT_EQ(blocks({"BZMPOP", "0", "1", "a", "MIN"}), for_ever);

@@ -91,9 +91,15 @@ TEST(keys_by_spec, a_number_of_keys_that_is_none_is_malformed) {
     }
 }
 
+TEST(keys_by_spec, options_of_a_newer_server_do_not_hide_the_keys) {
+    EXPECT_EQ(keys_of({"SISMEMBER", "k", "m", "XX"}), "1");
+    EXPECT_EQ(keys_of({"MOVE", "k", "1", "REPLACE"}), "1");
+    EXPECT_EQ(keys_of({"RENAME", "a", "b", "NEWER", "1"}), "1 2");
+    EXPECT_EQ(keys_of({"OBJECT", "FREQ", "k", "NEWER"}), "2");
+}
+
 TEST(keys_by_spec, missing_arguments_are_malformed) {
     EXPECT_EQ(keys_of({"GET"}), "malformed");
-    EXPECT_EQ(keys_of({"GET", "a", "b"}), "malformed");
     EXPECT_EQ(keys_of({"MSET", "a", "1", "b"}), "malformed");
     EXPECT_EQ(keys_of({"EVAL", "s"}), "malformed");
     EXPECT_EQ(keys_of({"EVAL", "s", "1"}), "malformed");

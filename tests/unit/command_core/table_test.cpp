@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <string>
-#include <vector>
 
 namespace valkeyxx::table_test {
 namespace {
@@ -13,18 +12,6 @@ namespace {
 command_id id_of(std::string_view name, std::string_view first_arg = {}) {
     const listed_command* found = find_command(name, first_arg);
     return found == nullptr ? command_id::raw : found->id;
-}
-
-repeatable class_of(std::vector<std::string_view> args) {
-    const listed_command* found = find_command(args.at(0), args.size() > 1 ? args[1] : std::string_view{});
-    EXPECT_NE(found, nullptr) << args[0];
-    return repeat_class(*found, args);
-}
-
-TEST(command_table, a_write_with_more_words_than_it_knows_is_not_repeated) {
-    EXPECT_EQ(class_of({"SETEX", "k", "1000", "v"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SETEX", "k", "1000", "v", "NEWER"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SISMEMBER", "k", "m", "XX"}), repeatable::read_only);
 }
 
 TEST(command_table, a_command_is_found_in_any_case) {
@@ -107,7 +94,7 @@ TEST(command_table, raw_promises_nothing) {
     EXPECT_TRUE(raw.head.empty());
     EXPECT_TRUE(raw.keys.empty());
     EXPECT_EQ(raw.flags, command_flags::none);
-    EXPECT_EQ(raw.repeat, repeatable::never);
+    EXPECT_FALSE(raw.changes_nothing);
 }
 
 TEST(command_table, an_entry_says_what_the_server_says) {
@@ -148,105 +135,18 @@ TEST(command_table, only_what_ends_in_its_keys_can_be_taken_apart) {
 
 TEST(command_table, arity_counts_the_words_of_the_name) {
     EXPECT_TRUE(info_of(command_id::get).takes(2));
-    EXPECT_FALSE(info_of(command_id::get).takes(3));
+    EXPECT_FALSE(info_of(command_id::get).takes(1));
+    EXPECT_TRUE(info_of(command_id::get).takes(3)) << "a newer server may have an option";
     EXPECT_TRUE(info_of(command_id::del).takes(2));
     EXPECT_TRUE(info_of(command_id::del).takes(200));
     EXPECT_FALSE(info_of(command_id::del).takes(1));
     EXPECT_TRUE(info_of(command_id::cluster_info).takes(2));
 }
 
-TEST(repeatability, what_only_reads_may_always_be_repeated) {
+TEST(command_table, reads_change_nothing_and_writes_do) {
     for (const listed_command& entry : command_table()) {
-        const bool repeatable_at_will = entry.repeat == repeatable::read_only;
-        EXPECT_TRUE(repeatable_at_will || !entry.has(command_flags::readonly)) << entry.name;
-        EXPECT_FALSE(repeatable_at_will && entry.has(command_flags::write)) << entry.name;
-    }
-    EXPECT_EQ(class_of({"PING"}), repeatable::read_only);
-    EXPECT_EQ(class_of({"CLUSTER", "SHARDS"}), repeatable::read_only);
-    EXPECT_EQ(class_of({"EVAL_RO", "return 1", "0"}), repeatable::read_only);
-}
-
-TEST(repeatability, writes_are_classed_by_data_and_reply_of_a_second_run) {
-    EXPECT_EQ(class_of({"SET", "k", "v"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"MSET", "k", "v"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"EXPIRE", "k", "3600"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"HPEXPIRE", "k", "3600000", "FIELDS", "1", "f"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"MSETEX", "1", "k", "v"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"DELIFEQ", "k", "v"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HGETDEL", "k", "FIELDS", "1", "f"}), repeatable::checked);
-    EXPECT_EQ(class_of({"CLUSTER", "FLUSHSLOT", "1"}), repeatable::never);
-    EXPECT_EQ(class_of({"CLUSTERSCAN", "0"}), repeatable::read_only);
-    EXPECT_EQ(class_of({"DEL", "k"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SETNX", "k", "v"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HSET", "k", "f", "v"}), repeatable::checked);
-    EXPECT_EQ(class_of({"INCR", "k"}), repeatable::accumulating);
-    EXPECT_EQ(class_of({"LTRIM", "k", "1", "-1"}), repeatable::accumulating);
-    EXPECT_EQ(class_of({"XREADGROUP", "GROUP", "g", "c", "STREAMS", "k", ">"}), repeatable::accumulating);
-    EXPECT_EQ(class_of({"PUBLISH", "c", "m"}), repeatable::accumulating);
-    EXPECT_EQ(class_of({"EVAL", "return 1", "0"}), repeatable::never);
-    EXPECT_EQ(class_of({"EXEC"}), repeatable::never);
-    EXPECT_EQ(class_of({"FLUSHALL"}), repeatable::never);
-    EXPECT_EQ(class_of({"SELECT", "1"}), repeatable::never);
-}
-
-// The second run finds the key gone, or waits for what comes after that which the first run has brought.
-TEST(repeatability, time_that_passes_between_two_runs_may_show) {
-    for (const char* soon : {"599", "0", "-1", "soon", ""}) {
-        EXPECT_EQ(class_of({"EXPIRE", "k", soon}), repeatable::checked) << soon;
-        EXPECT_EQ(class_of({"HEXPIRE", "k", soon, "FIELDS", "1", "f"}), repeatable::checked) << soon;
-    }
-    EXPECT_EQ(class_of({"EXPIRE", "k", "600"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"PEXPIRE", "k", "599999"}), repeatable::checked);
-    EXPECT_EQ(class_of({"PEXPIRE", "k", "600000"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"EXPIREAT", "k", "99999999999"}), repeatable::checked);
-    EXPECT_EQ(class_of({"GETEX", "k", "EX", "3600"}), repeatable::checked);
-    EXPECT_EQ(class_of({"GETEX", "k", "PERSIST"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SET", "k", "v", "PX", "1"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"XREAD", "BLOCK", "0", "STREAMS", "s", "$"}), repeatable::checked);
-    EXPECT_EQ(class_of({"XREAD", "BLOCK", "0", "STREAMS", "s", "0-0"}), repeatable::read_only);
-}
-
-TEST(repeatability, options_put_a_command_in_a_stricter_class) {
-    EXPECT_EQ(class_of({"SET", "k", "v", "EX", "10"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SET", "k", "v", "EX", "10", "nx"}), repeatable::checked);
-    EXPECT_EQ(class_of({"set", "k", "v", "Get"}), repeatable::checked);
-    EXPECT_EQ(class_of({"EXPIRE", "k", "10", "GT"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SET", "k", "v", "ifeq", "w"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HSETEX", "k", "FNX", "FIELDS", "1", "f", "v"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HEXPIRE", "k", "10", "LT", "FIELDS", "1", "f"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HGETEX", "k", "PXAT", "10", "FIELDS", "1", "f"}), repeatable::checked);
-    EXPECT_EQ(class_of({"MSETEX", "1", "k", "v", "XX"}), repeatable::checked);
-    EXPECT_EQ(class_of({"ZADD", "k", "1", "m"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SORT", "k"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SORT", "k", "STORE", "d"}), repeatable::checked);
-}
-
-TEST(repeatability, keys_and_values_that_spell_an_option_are_none) {
-    EXPECT_EQ(class_of({"SET", "NX", "GET"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SORT", "k", "BY", "STORE", "GET", "#", "LIMIT", "0", "-1"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"MSETEX", "2", "NX", "a", "b", "XX", "EX", "10"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"HSETEX", "k", "EX", "10", "FIELDS", "1", "FNX", "v"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"HEXPIRE", "k", "3600", "fields", "2", "FIELDS", "NX"}), repeatable::last_write_wins);
-}
-
-TEST(repeatability, write_with_an_unknown_option_is_not_repeated) {
-    EXPECT_EQ(class_of({"SET", "k", "v", "IFNE", "w"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SET", "k", "v", "EX", "10", "IFDEQ", "123"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SET", "k", "v", ""}), repeatable::checked);
-    EXPECT_EQ(class_of({"SET", "k", "v", "EX PX"}), repeatable::checked);
-    EXPECT_EQ(class_of({"EXPIRE", "k", "3600", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"GETEX", "k", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"SORT", "k", "BY", "w_*", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"GEORADIUS", "k", "1.5", "2", "3", "km", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"MSETEX", "1", "k", "v", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HSETEX", "k", "FIELDS", "1", "f", "v", "NEW"}), repeatable::checked);
-    EXPECT_EQ(class_of({"HEXPIRE", "k", "3600", "FIELDS", "1", "f", "NX"}), repeatable::checked);
-}
-
-TEST(repeatability, list_with_a_wrong_length_is_not_repeated) {
-    for (const std::string_view length : {"-1", "2", "x", "9223372036854775807"}) {
-        EXPECT_EQ(class_of({"HSETEX", "k", "FIELDS", length, "f", "v"}), repeatable::checked) << length;
-        EXPECT_EQ(class_of({"MSETEX", length, "k", "v"}), repeatable::checked) << length;
+        EXPECT_TRUE(entry.changes_nothing || !entry.has(command_flags::readonly)) << entry.name;
+        EXPECT_FALSE(entry.changes_nothing && entry.has(command_flags::write)) << entry.name;
     }
 }
 

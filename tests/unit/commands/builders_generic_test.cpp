@@ -67,15 +67,6 @@ TEST(builders_generic, points_in_time_are_rounded_to_the_past) {
     EXPECT_EQ(sent(expireat("k", epoch - 1us)), request({"PEXPIREAT", "k", "-1"}));
 }
 
-TEST(builders_generic, a_condition_a_destination_or_a_point_in_time_forbids_repetition) {
-    EXPECT_FALSE(expireat("k", {}).encoded().facts().repeatable);
-    EXPECT_FALSE(expireat("k", {}, expire_if::longer).encoded().facts().repeatable);
-    EXPECT_TRUE(expire("k", 1h).encoded().facts().repeatable);
-    EXPECT_FALSE(expire("k", 1h, expire_if::has_none).encoded().facts().repeatable);
-    EXPECT_TRUE(sort("k").encoded().facts().repeatable);
-    EXPECT_FALSE(sort_store("k", "{k}").encoded().facts().repeatable);
-}
-
 TEST(builders_generic, two_keys_must_be_of_one_slot) {
     EXPECT_EQ(route(copy("a", "b")), key_route::cross_slot);
     const auto one_slot = copy("a", "{a}", {.replace = true, .database = 3});

@@ -30,8 +30,8 @@ TEST(builders_geo, both_keys_must_be_of_one_slot) {
               key_route::slot);
 }
 
-TEST(builders_geo, only_searches_that_store_nothing_are_repeatable) {
-    EXPECT_TRUE(georadius("a", {}, 1, geo_unit::meters).encoded().facts().repeatable);
+TEST(builders_geo, only_searches_that_cannot_store_are_repeatable) {
+    EXPECT_FALSE(georadius("a", {}, 1, geo_unit::meters).encoded().facts().repeatable);
     EXPECT_FALSE(georadius_store("a", {}, 1, geo_unit::meters, "a").encoded().facts().repeatable);
     EXPECT_TRUE(georadiusbymember_ro("a", "m", 1, geo_unit::meters).encoded().facts().repeatable);
 }

@@ -28,7 +28,6 @@ TEST(builders_hashes, hset_takes_pairs_in_order) {
     EXPECT_EQ(words(c), request({"HSET", "h", "a", "1", "b", "2"}));
     EXPECT_EQ(c.encoded().facts().slot, key_slot("h"));
     EXPECT_FALSE(c.encoded().facts().repeatable);
-    EXPECT_TRUE(hmset("h", {{"a", "1"}}).encoded().facts().repeatable);
 }
 
 TEST(builders_hashes, hscan_sends_only_options_that_are_not_the_servers_own) {
@@ -50,21 +49,6 @@ TEST(builders_hashes, fields_stand_behind_their_number) {
     EXPECT_EQ(words(hsetex("h", {{"a", "1"}},
                            {.condition = set_if::exists, .field_condition = set_if::does_not_exist, .expiry = 1s})),
               request({"HSETEX", "h", "XX", "FNX", "PX", "1000", "FIELDS", "1", "a", "1"}));
-}
-
-TEST(builders_hashes, conditions_and_ends_of_life_forbid_repetition) {
-    const auto repeatable = [](const auto& c) { return c.encoded().facts().repeatable; };
-    EXPECT_TRUE(repeatable(hexpire("h", 1h, "a")));
-    EXPECT_FALSE(repeatable(hexpire("h", 1s, "a")));
-    EXPECT_FALSE(repeatable(hexpire("h", 1h, {"a"}, expire_if::has_one)));
-    EXPECT_FALSE(repeatable(hgetex("h", 1h, "a")));
-    EXPECT_TRUE(repeatable(hgetex_persist("h", "a")));
-    EXPECT_FALSE(repeatable(hgetex("h", std::chrono::system_clock::time_point{}, "a")));
-    EXPECT_TRUE(repeatable(hsetex("h", {{"a", "1"}}, {.expiry = 1s})));
-    EXPECT_FALSE(repeatable(hsetex("h", {{"a", "1"}}, {.field_condition = set_if::exists})));
-    EXPECT_FALSE(repeatable(hgetdel("h", "a")));
-    EXPECT_FALSE(repeatable(hpersist("h", "a")));
-    EXPECT_TRUE(repeatable(httl("h", "a")));
 }
 
 TEST(builders_hashes, outcomes_of_fields_are_known_numbers) {

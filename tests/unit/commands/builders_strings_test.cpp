@@ -25,11 +25,6 @@ std::string sent(const command<R>& c) {
     return std::string{c.encoded().bytes()};
 }
 
-template <class R>
-bool repeatable(const command<R>& c) {
-    return c.encoded().facts().repeatable;
-}
-
 TEST(builders_strings, points_in_time_are_rounded_to_the_past) {
     EXPECT_EQ(sent(set("k", "v", {.expire_at = time_point{1999us}})), request({"SET", "k", "v", "PXAT", "1"}));
 }
@@ -39,22 +34,10 @@ TEST(builders_strings, times_that_servers_refuse_are_sent_as_the_first_that_they
     EXPECT_EQ(sent(set("k", "v", {.expire_at = time_point{}})), request({"SET", "k", "v", "PXAT", "1"}));
 }
 
-TEST(builders_strings, what_looks_at_the_old_value_is_not_repeated) {
-    EXPECT_FALSE(repeatable(set_get("k", "v")));
+TEST(builders_strings, set_can_look_at_the_old_value) {
     EXPECT_EQ(sent(set_get("k", "v", {.condition = set_if::exists})), request({"SET", "k", "v", "XX", "GET"}));
-    EXPECT_TRUE(repeatable(getex_persist("k")));
-    EXPECT_FALSE(repeatable(getex("k", 1h)));
-    EXPECT_FALSE(repeatable(getex("k", time_point{})));
-    EXPECT_TRUE(repeatable(set("k", "v", {.expire_at = time_point{}})));
-}
-
-TEST(builders_strings, comparing_and_conditions_forbid_repetition) {
     EXPECT_EQ(sent(set("k", "v", {.if_equal = "", .expiry = 2s})),
               request({"SET", "k", "v", "PX", "2000", "IFEQ", ""}));
-    EXPECT_FALSE(repeatable(set("k", "v", {.if_equal = "w"})));
-    EXPECT_FALSE(repeatable(delifeq("k", "v")));
-    EXPECT_TRUE(repeatable(msetex({{"k", "v"}}, {.expiry = 1s})));
-    EXPECT_FALSE(repeatable(msetex({{"k", "v"}}, {.condition = set_if::exists})));
 }
 
 TEST(builders_strings, an_expiry_of_nothing_is_sent_for_the_server_to_refuse) {

@@ -55,8 +55,8 @@ TEST(builders, del_and_exists) {
 }
 
 TEST(builders, expire_and_pttl) {
-    check<bool>(expire("a", 1500ms), {request({"PEXPIRE", "a", "1500"}), "a", false});  // gone by the second run
-    check<bool>(expire("a", 2h), {request({"PEXPIRE", "a", "7200000"}), "a", true});
+    check<bool>(expire("a", 1500ms), {request({"PEXPIRE", "a", "1500"}), "a", false});
+    check<bool>(expire("a", 2h), {request({"PEXPIRE", "a", "7200000"}), "a", false});
     check<bool>(expire("a", -1ms), {request({"PEXPIRE", "a", "-1"}), "a", false});
     check<time_to_live<std::chrono::milliseconds>>(pttl("a"), {request({"PTTL", "a"}), "a", true});
 }
@@ -71,14 +71,14 @@ TEST(builders, hashes) {
 
 TEST(builders, get_and_set) {
     check<optional_string>(get("a"), {request({"GET", "a"}), "a", true});
-    check<bool>(set("a", "v"), {request({"SET", "a", "v"}), "a", true});
+    check<bool>(set("a", "v"), {request({"SET", "a", "v"}), "a", false});
 }
 
 TEST(builders, set_with_options) {
     using enum set_if;
-    check<bool>(set("a", "v", {}), {request({"SET", "a", "v"}), "a", true});
-    check<bool>(set("a", "v", {.expiry = 1500ms}), {request({"SET", "a", "v", "PX", "1500"}), "a", true});
-    check<bool>(set("a", "v", {.keep_ttl = true}), {request({"SET", "a", "v", "KEEPTTL"}), "a", true});
+    check<bool>(set("a", "v", {}), {request({"SET", "a", "v"}), "a", false});
+    check<bool>(set("a", "v", {.expiry = 1500ms}), {request({"SET", "a", "v", "PX", "1500"}), "a", false});
+    check<bool>(set("a", "v", {.keep_ttl = true}), {request({"SET", "a", "v", "KEEPTTL"}), "a", false});
     check<bool>(set("a", "v", {.condition = exists}), {request({"SET", "a", "v", "XX"}), "a", false});
     check<bool>(set("a", "v", {.condition = does_not_exist}), {request({"SET", "a", "v", "NX"}), "a", false});
     check<bool>(set("a", "v", {.condition = does_not_exist, .expiry = 10s}),
@@ -104,7 +104,7 @@ TEST(builders, mget_and_mset) {
     check<values>(mget("a"), {request({"MGET", "a"}), "a", true});
     check<values>(mget("{a}1", "{a}2", "a"), {request({"MGET", "{a}1", "{a}2", "a"}), "a", true});
     check<values>(mget(list{"{a}1", "a"}), {request({"MGET", "{a}1", "a"}), "a", true});
-    check<bool>(mset(list{"a", "1", "{a}2", "2"}), {request({"MSET", "a", "1", "{a}2", "2"}), "a", true});
+    check<bool>(mset(list{"a", "1", "{a}2", "2"}), {request({"MSET", "a", "1", "{a}2", "2"}), "a", false});
     EXPECT_EQ(mget("a", "b").encoded().facts().route, key_route::cross_slot);
     EXPECT_EQ(mset(list{"a", "1", "b", "2"}).encoded().facts().route, key_route::cross_slot);
 }
@@ -113,7 +113,7 @@ TEST(builders, keys_may_have_any_length) {
     for (std::size_t length = 0; length <= 300; ++length) {
         const std::string key(length, 'k');
         check<optional_string>(get(key), {request({"GET", key}), key, true});
-        check<bool>(set(key, key), {request({"SET", key, key}), key, true});
+        check<bool>(set(key, key), {request({"SET", key, key}), key, false});
         check<std::int64_t>(del(key, key), {request({"DEL", key, key}), key, false});
     }
     const std::string megabyte(1U << 20U, 'k');
@@ -123,7 +123,7 @@ TEST(builders, keys_may_have_any_length) {
 
 TEST(builders, keys_and_values_may_hold_any_bytes) {
     using namespace std::string_view_literals;
-    check<bool>(set("\0\r\n"sv, ""), {request({"SET", "\0\r\n"sv, ""}), "\0\r\n"sv, true});
+    check<bool>(set("\0\r\n"sv, ""), {request({"SET", "\0\r\n"sv, ""}), "\0\r\n"sv, false});
 }
 
 }  // namespace

@@ -40,17 +40,5 @@ TEST(once_plan, of_a_transaction_without_a_slot_needs_a_single_server) {
     EXPECT_EQ(plan.commands().size(), 2U);
 }
 
-TEST(needs_record, holds_for_each_write_and_for_no_read) {
-    const auto needs = [](const auto&... words) { return needs_record(facts_of(words...), bytes_of(words...)); };
-    EXPECT_TRUE(needs("INCR", "a"));
-    EXPECT_TRUE(needs("SET", "a", "1"));
-    EXPECT_TRUE(needs("EXPIRE", "a", "3600"));
-    EXPECT_FALSE(needs("GET", "a"));
-    EXPECT_FALSE(needs("PING"));
-    const command_facts safe{.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
-    EXPECT_TRUE(needs_record(safe, bytes_of("MULTI") + bytes_of("SET", "a", "1") + bytes_of("EXEC")));
-    EXPECT_FALSE(needs_record(safe, bytes_of("MULTI") + bytes_of("GET", "a") + bytes_of("EXEC")));
-}
-
 }  // namespace
 }  // namespace valkeyxx::features::once_plan_test

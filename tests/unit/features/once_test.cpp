@@ -148,7 +148,8 @@ TEST(once_request, obstacles) {
     EXPECT_EQ(obstacle(eval("#!lua flags=no-writes\nreturn 1", {"k"}).encoded()), "its script has flags (#!)");
     EXPECT_EQ(obstacle(fcall("f", {"k"}).encoded()), "scripts cannot run it");
     EXPECT_EQ(obstacle(raw("TS.ADD", "k", "$", "1").encoded()), "the client does not know the command");
-    EXPECT_EQ(obstacle(raw("INCR", "k", "2").encoded()), "it has the wrong number of arguments");
+    EXPECT_EQ(obstacle(raw("INCR", "k", "2").encoded()), "it has more arguments than the client knows");
+    EXPECT_EQ(obstacle(raw("INCRBY", "k").encoded()), "it has too few arguments");
     EXPECT_EQ(obstacle(raw("BITFIELD", "k", "GET", "i64", "0").encoded()),
               "scripts cannot return its integers exactly");
     EXPECT_EQ(obstacle(raw("BITFIELD_RO", "k", "GET", "i64", "0").encoded()),

@@ -38,16 +38,12 @@ TEST(module_table, raw_calls_use_it_except_for_search) {
     }
 }
 
-TEST(module_table, a_write_is_repeated_only_if_that_cannot_be_noticed) {
-    for (const auto& f :
-         {facts(json_get("k")), facts(json_set("k", "{}")), facts(json_set("k?", "$.a[0]", "\"?\"")),
-          facts(raw("JSON.SET", "k?", ".", 1)), facts(vsetattr("k", "e", "{}")), facts(ft_search("i", {}))}) {
+TEST(module_table, only_reads_are_repeated) {
+    for (const auto& f : {facts(json_get("k")), facts(raw("JSON.MGET", "k", "$")), facts(ft_search("i", {}))}) {
         EXPECT_TRUE(f.repeatable) << f.info->name;
     }
-    for (const auto& f :
-         {facts(json_set("k", "$", 1, set_if::does_not_exist)), facts(json_set("k", "$[?(@>1)]", 1)),
-          facts(raw("JSON.SET", "k", "$..a", 1)), facts(json_del("k", "$[0]")), facts(json_toggle("k", "$")),
-          facts(bf_add("k", 1)), facts(vrem("k", "e")), facts(ft_dropindex("i"))}) {
+    for (const auto& f : {facts(json_set("k", "{}")), facts(vsetattr("k", "e", "{}")), facts(json_del("k", "$[0]")),
+                          facts(bf_add("k", 1)), facts(vrem("k", "e")), facts(ft_dropindex("i"))}) {
         EXPECT_FALSE(f.repeatable) << f.info->name;
     }
 }

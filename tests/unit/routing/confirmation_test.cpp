@@ -58,6 +58,21 @@ TEST(is_covered_by_wait, holds_only_if_the_run_has_certainly_changed_something) 
     EXPECT_FALSE(is_covered_by_wait(raw("BLMOVE", "a", "a", "LEFT", "LEFT", 0).encoded().facts(), value::of_text("x")));
 }
 
+TEST(is_repeated_if_unconfirmed, needs_consent_and_never_holds_for_a_pop) {
+    const auto repeats = [](const command<value>& c, repeat_policy policy = repeat_policy::at_most_once) {
+        return is_repeated_if_unconfirmed(c.encoded().facts(), c.encoded().options(), policy);
+    };
+    for (const auto& write : {raw("SET", "k", "v"), raw("MSET", "k", "v"), raw("SADD", "k", "m")}) {
+        EXPECT_FALSE(repeats(write));
+        EXPECT_FALSE(repeats(write, repeat_policy::exactly_once));
+        EXPECT_TRUE(repeats(write, repeat_policy::at_least_once));
+        EXPECT_TRUE(repeats(write.repeatable()));
+    }
+    for (const auto& pop : {raw("LPOP", "k"), raw("BLMOVE", "a", "a", "LEFT", "LEFT", 0)}) {
+        EXPECT_FALSE(repeats(pop.repeatable(), repeat_policy::at_least_once));
+    }
+}
+
 struct doubtful_writes_test : ::testing::Test {
     const doubtful_writes::time_point now = doubtful_writes::time_point{} + 1h;
 };

@@ -73,11 +73,7 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
 
 void session_binding::failed(const request& r, const error& why) noexcept {
     busy_ = false;
-    // Reads that are repeated may return what the transaction has written. So the session is not harmless any more,
-    // even if all commands of the transaction are.
-    if (why.executed() != executed::no && !only_watches(*r.facts().info)) {
-        harmless_ = harmless_ && r.facts().repeatable && r.facts().how != handling::transaction;
-    }
+    if (why.executed() != executed::no && !only_watches(*r.facts().info)) harmless_ = harmless_ && r.facts().repeatable;
     const bool had_reply = why == errc::server_error || why == errc::transaction_conflict || r.waited.has_run;
     if (had_reply && lease_.on && lease_.on->ready()) {
         state_ = state::bound;

@@ -105,7 +105,7 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     facts.info = &info;
     facts.slot = 0;
     facts.route = key_route::any;
-    facts.repeatable = facts.repeatable || info.repeat == repeatable::read_only;
+    facts.repeatable = facts.repeatable || info.changes_nothing;
     // Modules give the flag `blocking` to ordinary commands that run in other threads. On connections of their own,
     // those of a pipeline would lose the order that they have always had without a cluster.
     if (!engine_.one_shard() || !r.has_caller()) facts.how = info.how;
