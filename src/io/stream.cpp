@@ -37,12 +37,16 @@ void register_again(Socket& socket) {
     }
 }
 
+boost::asio::ip::tcp::endpoint as_tcp(const address& of) noexcept {
+    boost::asio::ip::tcp::endpoint same;
+    std::memcpy(same.data(), of.data(), std::min(of.size(), same.capacity()));
+    return same;
+}
+
 }  // namespace
 
 std::string stream::numeric_host(const address& of) {
-    boost::asio::ip::tcp::endpoint same;
-    std::memcpy(same.data(), of.data(), std::min(of.size(), same.capacity()));
-    return same.address().to_string();
+    return as_tcp(of).address().to_string();
 }
 
 std::optional<stream::address> stream::address_of(const endpoint& at) {
@@ -138,6 +142,15 @@ transfer stream::read(std::span<char> into) noexcept {
 
 transfer stream::write_gathered(std::span<const std::string_view> pieces) const noexcept {
     return system::send_gathered(fd_, pieces);
+}
+
+std::string stream::own_address() const {
+    boost::system::error_code failure;
+    const auto own = socket_.local_endpoint(failure);
+    if (failure || own.protocol().family() == AF_UNIX) return {};
+    const std::string host = numeric_host(to_address(own));
+    const std::string port = std::to_string(as_tcp(to_address(own)).port());
+    return own.protocol().family() == AF_INET6 ? '[' + host + "]:" + port : host + ':' + port;
 }
 
 void stream::interrupt() noexcept {

@@ -104,6 +104,8 @@ class stream {
     [[nodiscard]] bool has_ended() const noexcept { return system::has_ended(fd_); }
     /// The same, or there is such data.
     [[nodiscard]] bool may_have_ended() const noexcept { return system::may_have_ended(fd_); }
+    /// The address and port of this end, as in CLIENT LIST. Empty for a Unix socket.
+    [[nodiscard]] std::string own_address() const;
     /// For a socket_watch.
     [[nodiscard]] int socket() const noexcept { return fd_; }
     /// The next read() may return data although the socket is not readable.
@@ -128,6 +130,8 @@ class stream {
 
     /// Shuts down both directions, which wakes a thread in read_blocking(). The socket stays open until close().
     void interrupt() noexcept;
+    /// Call this before close(), so that nothing more is sent. The peer may still read what it has received.
+    void reset() const noexcept { system::reset_connection(fd_); }
     /// Cancels waits, shuts down the connection and closes the socket. No thread may be in read_blocking(). Do not call
     /// this in a forked child: the connection belongs to the parent.
     void close() noexcept;

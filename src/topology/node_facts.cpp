@@ -149,17 +149,18 @@ std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, s
     const std::string_view text = *line;
     if (text.empty()) return client_work{};
     const auto flags = word(text, "flags");
-    if (!flags || !word(text, "age")) return std::nullopt;
+    const auto age = word(text, "age");
+    if (!flags || !age) return std::nullopt;
     client_work left{.waits = flags->find('b') != std::string_view::npos};
     for (const std::string_view name : {"qbuf", "argv-mem", "obl", "oll"}) {
-        const auto amount = word(text, name);
-        std::uint64_t number = 0;
+        const auto amount = number_in(word(text, name));
         if (!amount) return std::nullopt;
-        const auto [end, failure] = std::from_chars(amount->data(), amount->data() + amount->size(), number);
-        if (failure != std::errc{} || end != amount->data() + amount->size()) return std::nullopt;
-        left.bytes += number;
+        left.bytes += static_cast<std::uint64_t>(*amount);
     }
-    return is_same_client(reply, id, connected_for) ? left : client_work{};
+    // Both sides count whole seconds, and the server starts counting before the connection is ready. Its clock may run
+    // slower than ours.
+    const bool is_younger = number_in(age).value_or(0) < connected_for.count() - 1 - connected_for.count() / 100;
+    return is_younger ? client_work{} : left;
 }
 
 // A server that replies to the check has processed all complete commands.
@@ -168,15 +169,14 @@ outlook outlook_of(const client_work& now, const std::optional<client_work>& bef
     return now.waits || now != before ? outlook::replies : outlook::unclear;
 }
 
-bool is_same_client(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) noexcept {
-    const auto line = reply.is_string() ? line_of_client(reply.text(), id) : std::nullopt;
-    if (!line || line->empty()) return false;
-    const auto age = word(*line, "age").value_or(std::string_view{});
-    std::int64_t seconds = 0;
-    std::from_chars(age.data(), age.data() + age.size(), seconds);
-    // Both sides count whole seconds, and the server starts counting before the connection is ready. Its clock may run
-    // slower than ours.
-    return seconds >= connected_for.count() - 1 - connected_for.count() / 100;
+listing find_client(reply_view reply, std::string_view run_id, const client_identity& client) noexcept {
+    const bool knows_server = !run_id.empty() && !client.run_id.empty();
+    if (knows_server && run_id != client.run_id) return listing::absent;
+    const auto line = reply.is_string() ? line_of_client(reply.text(), client.id) : std::nullopt;
+    if (!line) return listing::doubtful;
+    if (line->empty()) return listing::absent;
+    const bool has_address = !client.address.empty() && word(*line, "addr") == client.address;
+    return knows_server || has_address ? listing::present : listing::doubtful;
 }
 
 server_facts read_server_info(std::string_view info) noexcept {

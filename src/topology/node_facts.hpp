@@ -68,8 +68,8 @@ struct client_work {
     bool operator==(const client_work&) const = default;
 };
 
-/// Returns an empty client_work if the server does not know the client (any more), also if another one has its ID now:
-/// see is_same_client(). nullopt: the reply does not say. Source: https://valkey.io/commands/client-list
+/// Returns an empty client_work if the server does not know the client (any more), also if one that is connected for
+/// less time has its ID now. nullopt: the reply does not say. Source: https://valkey.io/commands/client-list
 std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, std::chrono::seconds connected_for);
 
 /// What a client can expect of a connection on which commands have no reply.
@@ -81,9 +81,20 @@ enum class outlook : std::uint8_t {
 /// @param before  the result of the previous check, if it was for the same connection
 outlook outlook_of(const client_work& now, const std::optional<client_work>& before) noexcept;
 
-/// From CLIENT LIST ID: whether the client with this ID has been connected for so long. After a restart, a server
-/// assigns the same IDs to other clients.
-bool is_same_client(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) noexcept;
+/// What tells a connection from those of other programs. Its ID alone does not: each process of a server uses the same.
+struct client_identity {
+    std::int64_t id = 0;
+    std::string run_id{};   ///< of its server; empty: unknown, or that of any server behind a proxy
+    std::string address{};  ///< of the client's end; empty: unknown. NAT or a proxy shows the server another one
+};
+enum class listing : std::uint8_t {
+    absent,    ///< this server does not have the connection
+    present,   ///< it has
+    doubtful,  ///< the one with its ID may be another program's, or the reply is no list of clients
+};
+/// From CLIENT LIST ID. The `age` in it proves nothing, since it follows the steps of the server's clock.
+/// @param run_id  of the server that has replied, as in client_identity
+listing find_client(reply_view reply, std::string_view run_id, const client_identity& client) noexcept;
 
 /// From INFO SERVER.
 struct server_facts {

@@ -11,7 +11,9 @@
 #include <boost/intrusive/list.hpp>
 
 #include "base/brief_error.hpp"
+#include "io/stream.hpp"
 #include "routing/reads/replica_rule.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -250,9 +252,22 @@ bool connection::abandon(request& r) noexcept {
         if (resp::string_in_buffer* const text = in_.text_in_buffer()) text->leave_buffer();
     }
     limit_.leave(r.wire_size());
-    if (is_written) return writer_.abandon(r);
-    queue_.remove(r);
-    return false;
+    if (!is_written) queue_.remove(r);
+    if (!is_written || !writer_.abandon(r)) return false;
+    if (r.is_from_user() && !routing::only_reads(r.facts()))
+        after_given_up_write_ = std::max(after_given_up_write_, r.position + 1);
+    return true;
+}
+
+// Requires track_plain().
+bool connection::has_unanswered_write() noexcept {
+    bool found = oldest() < after_given_up_write_;
+    for_each_in_flight([&](const request& r) { found = found || (!routing::only_reads(r.facts()) && has_sent(r)); });
+    return found;
+}
+
+std::string connection::own_address() const {
+    return socket_.stream().own_address();
 }
 
 void connection::track_plain() noexcept {
@@ -463,10 +478,9 @@ void connection::leave_server(const error& why) {
 }
 
 void connection::end_for_renewal() noexcept {
-    if (!spent_ && !queue_.is_parked(parked_by::renewal)) {
-        fail(base::brief_error(errc::client_closed, repeats_handshake));
-        return;
-    }
+    if (is_for_probes() && awaits_renewal())
+        return fail(base::brief_error(errc::client_closed, "its questions have been answered"));
+    if (!spent_ && !awaits_renewal()) return fail(base::brief_error(errc::client_closed, repeats_handshake));
     connector_.avoid_address();
     const error why = base::brief_error(errc::client_closed, leaves_server);
     // Commands that name this node are never retried, so they stay for the next connection. The others stay with them,
@@ -505,7 +519,7 @@ void connection::ended(std::error_code ec) noexcept {
     out_.count_written();
     // A write that has failed first has taken the reason from the socket, which then only reports an end.
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
-    // else the server may not know that the connection has ended
+    // Or by a firewall or proxy: write_fences does not rely on it.
     const bool by_server = ec == std::errc::connection_reset;
     const bool has_reply = handshake_.awaits_reply() ? handshake_.has_reply() : record_.has_had_reply();
     const bool may_need_tls = by_server && !has_reply && context_.tls_of(node_) == nullptr;
@@ -562,8 +576,11 @@ void connection::fail(const error& why, ended_by whom) noexcept {
                              .served = record_.served(),
                              .by_user = whom == ended_by::user,
                              .was_ready = ready()};
-    if (state_ == state::ready) context_.request_listener().closing(*this, how);
-    if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
+    if (ready()) {
+        context_.request_listener().closing(*this, how);
+        if (has_unanswered_write()) socket_.stream().reset();
+        liveness_.ask_first_next_time(how.by_server && !mux_.empty());
+    }
     const bool has_only_asked = how.by_server && blame_question(now);
     casualties all{mux_.size() + queue_.count()};
     while (!mux_.empty()) {

@@ -344,7 +344,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool take_data(const direct_read& read);
 
     using ended_by = clients::ended_by;
-    /// Closes the connection and returns its requests to the engine, in order. The next submit() reconnects.
+    /// Closes the connection, with a reset if a write has no reply, and returns its requests to the engine, in order.
+    /// The next submit() reconnects.
     void fail(const error& why, ended_by whom = ended_by::client) noexcept;
     /// Returns the requests that wait for the connection, so that they can go to other nodes. Those that are only for
     /// this node stay.
@@ -379,6 +380,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] io::clock::duration round_trip() const noexcept { return liveness_.round_trip(); }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.
     [[nodiscard]] std::int64_t client_id() const noexcept { return handshake_.client_id(); }
+    /// See io::stream::own_address(). Requires ready().
+    [[nodiscard]] std::string own_address() const;
     /// The result of its handshake. Requires ready().
     [[nodiscard]] const handshaker& greeting() const noexcept { return handshake_; }
     [[nodiscard]] io::time_point ready_at() const noexcept { return record_.ready_at(); }
@@ -562,6 +565,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     static void note_end_of_wait(request& r) noexcept;
     [[nodiscard]] bool is_unfit_replica() const noexcept;
+    [[nodiscard]] bool has_unanswered_write() noexcept;
     void write_queued() noexcept;
     void write_or_hold(request& r);
     [[nodiscard]] bool goes_alone(const request& r) const noexcept;
@@ -605,6 +609,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     flush_queue& dirty_;
     replica_listener* asks_replicas_ = nullptr;
     io::time_point used_at_{};
+    std::uint64_t after_given_up_write_ = 0;  // a position
     endpoint at_;
     routing::node_id node_;
     state state_ = state::idle;

@@ -24,7 +24,7 @@ struct connection_end {
     const error& why;
     routing::node_id node;
     io::time_point since;  ///< when the connection became ready
-    bool by_server;        ///< closed by the server, which will not read anything more
+    bool by_server;        ///< closed or reset from the other side, which may also be a firewall or proxy
     bool served = false;   ///< the server has answered a command, or a PING
     bool by_user = false;  ///< closed by disconnect()
     bool was_ready = false;

@@ -22,9 +22,8 @@ using server_role = topology::primary_search::role;
 constexpr std::chrono::seconds pause_after_refusal{55};  // each one is an entry in the ACL LOG
 constexpr io::time_point no_time = io::time_point::max();
 
-// A proxy may pass INFO on to any of its servers.
 std::string server_of(const connection& c) {
-    return c.greeting().may_be_proxy() ? std::string{} : c.greeting().run_id();
+    return c.greeting().sure_run_id();
 }
 
 // Of the shared connection, or else of any other that is open.

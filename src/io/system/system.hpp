@@ -64,6 +64,8 @@ bool has_ended(int socket) noexcept;
 bool may_have_ended(int socket) noexcept;
 /// Ends both directions, and the waits of the event loop for this socket.
 void shut_down(int socket) noexcept;
+/// Discards what the peer has not acknowledged, and sends a reset: at once, or when the socket is closed.
+void reset_connection(int socket) noexcept;
 
 /// The error for a result of getaddrinfo() that only this system has; none for the others. Call it at once.
 std::error_code lookup_failure(int code) noexcept;

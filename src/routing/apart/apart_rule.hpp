@@ -1,10 +1,13 @@
 // Decides whether a call runs on the shared connection, or apart from it on an exclusive one. See decision 035.
 #pragma once
 
-#include <algorithm>
-#include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "command_core/table.hpp"
 #include "routing/apart/lease_reason.hpp"
@@ -30,6 +33,8 @@ inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
 [[nodiscard]] inline order_key keys_reached_by(const command_facts& command) noexcept {
     return order_key_of(command, true);
 }
+/// The same, but a command that names keys in several slots reaches only these.
+[[nodiscard]] std::vector<order_key> slots_reached_by(const command_facts& command, std::string_view request);
 
 /// What is known about a call: a command, a transaction or a pipeline.
 struct call_traits {
@@ -63,43 +68,20 @@ struct node_traffic {
     return at.has_transfer && at.has_connection && !at.has_failed;
 }
 
-/// The keys of some commands.
-class key_marks {
-  public:
-    void add(order_key keys) noexcept {
-        if (keys == every_slot) {
-            slots_.set();
-        } else if (keys != no_slot) {
-            slots_[keys] = true;
-        }
-        any_ = any_ || keys != no_slot;
-    }
-    /// Whether may_share_keys() holds for one of them.
-    [[nodiscard]] bool meets(order_key keys) const noexcept {
-        return keys == every_slot ? any_ : keys != no_slot && slots_[keys];
-    }
-
-  private:
-    std::bitset<slot_count> slots_;
-    bool any_ = false;
-};
-
 /// The writes on one connection that were given up: they timed out or were cancelled, but the server may still run
-/// them. All of them count until the last has its reply.
+/// them. Each counts until it has its reply. `oldest` is the position of the oldest request without a reply.
 class given_up_writes {
   public:
-    /// @param position  of the request on its connection
-    void add(order_key keys, std::uint64_t position) noexcept {
-        keys_.add(keys);
-        end_ = std::max(end_, position + 1);
-    }
-    /// Whether a command with these keys must not run before them.
-    [[nodiscard]] bool precede(order_key keys) const noexcept { return keys_.meets(keys); }
-    /// @param oldest  the position of the oldest request without a reply
+    /// @param last_call  the number of the last call that has started by now
+    void add(std::span<const order_key> slots, std::uint64_t position, std::uint64_t oldest, std::uint64_t last_call);
+    /// Whether a command for these slots must not run before them.
+    /// @param call  only writes count that were given up before the call with this number started
+    [[nodiscard]] bool precede(std::span<const order_key> slots, std::uint64_t oldest,
+                               std::uint64_t call = UINT64_MAX) const noexcept;
     [[nodiscard]] bool are_answered(std::uint64_t oldest) const noexcept { return oldest >= end_; }
 
   private:
-    key_marks keys_;
+    std::map<std::pair<order_key, std::uint64_t>, std::uint64_t> last_calls_;  // by slot and position
     std::uint64_t end_ = 0;
 };
 

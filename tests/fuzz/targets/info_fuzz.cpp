@@ -35,7 +35,8 @@ void read_facts(reply_view reply) {
     }
     constexpr std::chrono::seconds age{10};
     const auto work = topology::read_client_work(reply, 7, age);
-    require(!work || *work == topology::client_work{} || topology::is_same_client(reply, 7, age),
+    const auto found = topology::find_client(reply, "run", {.id = 7, .run_id = "run"});
+    require(!work || *work == topology::client_work{} || found == topology::listing::present,
             "the work of another client does not count");
 }
 

@@ -85,6 +85,14 @@ void stream::interrupt() noexcept {
     if (link_) link_->close_by_client();
 }
 
+void stream::reset() const noexcept {
+    link_->reset_by_client();
+}
+
+std::string stream::own_address() const {
+    return link_->client_address();
+}
+
 void stream::cancel_dialling() noexcept {
     if (!dialling_ || !dialling_->done) return;
     dialling_->into = nullptr;

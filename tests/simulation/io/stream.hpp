@@ -71,6 +71,7 @@ class stream {
 
     [[nodiscard]] bool has_ended() const noexcept;
     [[nodiscard]] bool may_have_ended() const noexcept { return has_ended(); }
+    [[nodiscard]] std::string own_address() const;
     [[nodiscard]] static int socket() noexcept { return -1; }
     [[nodiscard]] static bool may_hold_more() noexcept { return false; }
     static transfer read_held(std::span<char> /*into*/) noexcept { return {}; }
@@ -85,6 +86,7 @@ class stream {
     }
 
     void interrupt() noexcept;
+    void reset() const noexcept;
     void close() noexcept;
 
   private:

@@ -119,6 +119,21 @@ void link::close_by_client() noexcept {
     send_end(up_);
 }
 
+// Only the client's kernel has what has met a cut.
+void link::reset_by_client() noexcept {
+    is_reset_ = true;
+    if (!held_up_ && (up_.stalled != 0 || stuck())) {
+        up_.wire.clear();
+        up_.stalled = 0;
+    }
+    close_by_client();
+}
+
+void link::reset_by_firewall() {
+    hold_up();
+    tell_dead();
+}
+
 void link::read_by_server() {
     session_.unread += up_.arrived;
     up_.arrived.clear();
@@ -204,7 +219,9 @@ void link::arrive(pipe& p, std::size_t size) {
     if (dead_) return;
     size = std::min(size, p.wire.size() - p.stalled);  // less if the sender has dropped it
     if (size == 0) return;
-    if (p.stalled != 0 || stuck()) {
+    if (&p == &up_ && is_reset_ && !held_up_ && p.stalled == 0 && stuck()) {
+        p.wire.clear();
+    } else if (p.stalled != 0 || stuck()) {
         p.stalled += size;
     } else {
         deliver(p, size);

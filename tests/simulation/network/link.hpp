@@ -38,6 +38,9 @@ class link final : public std::enable_shared_from_this<link> {
     /// After these times the kernel ends a dead connection, if network::settings::kernel_timeouts is set. 0: never.
     void set_timeouts(duration keepalive, duration unacknowledged) noexcept;
     void close_by_client() noexcept;
+    /// The same, but the client's kernel sends nothing again. What is under way, or was held up on the way, arrives.
+    void reset_by_client() noexcept;
+    [[nodiscard]] std::string client_address() const { return "10.9.9.9:" + std::to_string(number_); }
 
     // The server's end.
     /// The process reads all there is, into its session's `unread`.
@@ -64,6 +67,8 @@ class link final : public std::enable_shared_from_this<link> {
     void let_go();
     /// Somebody on the way tells the client that the connection is dead.
     void tell_dead();
+    /// Somebody on the way resets the client's end, and passes on what it has got at let_go(). The server is not told.
+    void reset_by_firewall();
     /// The next request is cut off in the middle, and the connection with it.
     void cut_next_request() noexcept { cut_request_ = true; }
     /// The next reply is lost, or all but its beginning, and the connection with it.
@@ -82,6 +87,7 @@ class link final : public std::enable_shared_from_this<link> {
     /// Bytes are on their way, or a command waits at the server.
     [[nodiscard]] bool in_use() const noexcept { return !up_.wire.empty() || !down_.wire.empty() || unanswered() != 0; }
     [[nodiscard]] bool open_at_client() const noexcept { return client_open_; }
+    [[nodiscard]] bool was_reset_by_client() const noexcept { return is_reset_; }
     [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
 
     // What the client could have read.
@@ -142,6 +148,7 @@ class link final : public std::enable_shared_from_this<link> {
     bool cut_request_ = false;
     bool severed_ = false;  // by that: what the client writes until it hears of it is lost
     bool cut_reply_ = false;
+    bool is_reset_ = false;  // by the client
 };
 
 }  // namespace valkeyxx::simulation

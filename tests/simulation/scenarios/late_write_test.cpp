@@ -79,7 +79,7 @@ SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_that_of_a_ses
 SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));
-    EXPECT_EQ(call(c, get("k")).value(), "start");
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
     EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
     EXPECT_EQ(value_after_arrival(), "new");
 }
@@ -87,7 +87,7 @@ SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) 
 SCENARIO(a_late_write, is_stopped_at_a_server_that_takes_no_further_connection) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));
-    const auto read = start(c, get("k"));
+    const auto read = start(c, get("other"));
     pass_until("the next connection", [this] { return node.count_of("HELLO") == 2; });
     node.node().trouble[static_cast<std::size_t>(simulation::fault::crowded)] = 100;
     EXPECT_EQ(ending_of(read.get()), "ok");
@@ -100,7 +100,7 @@ SCENARIO(a_late_write, of_a_suspect_is_not_passed_by_a_call_that_was_open_alread
     either_client c{asynchronous, settings()};
     call(c, set("k", "start")).value();
     node.pause_writes(1s);
-    const auto suspect = start(c, set("k", "old").within(700ms));
+    const auto suspect = start(c, set("k", "old").repeatable().within(700ms));
     for (int i = 0; i < 2; ++i) {
         pass(200ms);
         node.connections.close();
@@ -114,14 +114,21 @@ SCENARIO(a_late_write, of_a_suspect_is_not_passed_by_a_call_that_was_open_alread
     EXPECT_EQ(node.value_of("k"), "new");
 }
 
-SCENARIO(a_late_write, delays_neither_reads_nor_other_slots) {
+SCENARIO(a_late_write, delays_only_the_calls_for_its_slot) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));
-    const auto read = start(c, get("k"));
     const auto fenced = start(c, set("k", "new"));
+    const auto keyless = start(c, raw("PING"));
     const auto other = start(c, set("other", "1"));
-    EXPECT_LT(read.took(), fenced.took());
+    EXPECT_LT(keyless.took(), fenced.took());
     EXPECT_LT(other.took(), fenced.took());
+}
+
+SCENARIO(a_late_write, does_not_run_after_a_read_has_missed_it) {
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    const auto seen = call(c, get("k")).value();
+    EXPECT_EQ(value_after_arrival(), seen);
 }
 
 SCENARIO_FOR(a_late_write, that_cannot_be_stopped_is_logged_once_and_fails_no_later_call, const char* options,
@@ -164,7 +171,8 @@ SCENARIO_FOR(a_late_write, on_each_of_many_connections_delays_the_next_only_once
 }
 
 // The connection of the other client has the ID of the lost one at the successor, and is as old.
-SCENARIO(a_late_write, makes_the_client_close_no_connection_of_another_server) {
+SCENARIO_FOR(a_late_write, makes_the_client_close_no_connection_of_another_server, bool has_run_ids, true, false) {
+    if (!has_run_ids) node.node().forbidden = servers.replica().node().forbidden = {"INFO"};
     config named = settings();
     named.seeds.front().host = "seed.sim";
     config direct = settings();
@@ -215,6 +223,104 @@ SCENARIO(a_late_write, on_each_of_many_connections_takes_one_question) {
     node.forget_commands();
     EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
     EXPECT_EQ(node.count_of("CLIENT LIST"), 1);
+}
+
+SCENARIO_FOR(a_late_write, is_not_sent_again_by_the_kernel, const char* options, "protocol=2", "protocol=3") {
+    node.node().forbidden = {"CLIENT|LIST", "CLIENT|KILL"};
+    for (const bool is_given_up : {false, true}) {
+        {
+            async_client c{settings(options)};
+            call(c, set("k", "start")).value();
+            node.cut_off();
+            const auto write = start(c, set("k", "old").within(is_given_up ? 100ms : 10s));
+            pass(200ms);
+            c.close();
+            EXPECT_TRUE(write.get().error().may_have_run());
+        }
+        node.end_cut();
+        pass(10s);
+        EXPECT_EQ(node.value_of("k"), "start");
+    }
+}
+
+SCENARIO(a_late_write, is_the_only_reason_for_a_reset) {
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    node.stop();
+    EXPECT_FALSE(call(c, set("k", "answered later").within(100ms)));
+    node.resume();
+    call(c, get("k")).value();
+    node.connections.hold_packets();
+    EXPECT_FALSE(call(c, get("k").within(100ms)));
+    const auto read = start(c, get("k"));
+    pass(10ms);
+    c.disconnect();
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    EXPECT_EQ(node.connections.reset_by_clients(), 0);
+    node.connections.hold_packets();
+    EXPECT_FALSE(call(c, set("k", "old").within(100ms)));
+    c.disconnect();
+    EXPECT_EQ(node.connections.reset_by_clients(), 1);
+}
+
+SCENARIO_FOR(a_late_write, is_stopped_after_a_reset_by_a_firewall, bool is_repeated, false, true) {
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    node.connections.hold_packets();
+    const auto first = start(c, is_repeated ? set("k", "old").repeatable() : set("k", "old"));
+    pass(10ms);
+    node.connections.reset_by_firewall();
+    EXPECT_EQ(ending_of(first.get()), is_repeated ? "ok" : "connection_lost, may have run");
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
+SCENARIO(a_late_write, is_no_reason_for_a_warning_or_a_failure_if_the_server_has_closed_its_connection) {
+    node.node().forbidden = {"CLIENT|LIST"};
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    node.connections.lose_next_reply();
+    EXPECT_EQ(ending_of(call(c, set("k", "new").repeatable())), "ok");
+    EXPECT_EQ(log->late_writes, 0);
+}
+
+SCENARIO(a_late_write, is_stopped_without_a_run_id) {
+    node.node().forbidden = {"INFO"};
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(value_after_arrival(), "new");
+}
+
+SCENARIO_FOR(a_late_write, leaves_no_connection_for_its_question_open, bool may_list, true, false) {
+    if (!may_list) node.node().forbidden = {"CLIENT|LIST"};
+    either_client c{asynchronous, settings()};
+    lose(c, set("k", "old"));
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(node.connections.open(), 1);
+}
+
+SCENARIO(a_late_write, for_several_slots_holds_only_these) {
+    async_client c{settings()};
+    call(c, set("a", "start").apart()).value();
+    node.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, raw("MSET", "a", "old", "b", "old").apart().within(100ms))), "timed_out, may have run");
+    EXPECT_EQ(ending_of(call(c, get("c").within(100ms))), "ok");
+    EXPECT_EQ(ending_of(call(c, raw("MGET", "c", "d").within(100ms))), "ok");
+    EXPECT_EQ(ending_of(call(c, set("b", "new").within(100ms))), "timed_out, not run");
+    EXPECT_EQ(ending_of(call(c, raw("MSET", "c", "new", "b", "new").within(100ms))), "timed_out, not run");
+}
+
+SCENARIO_FOR(a_late_write, holds_a_session_only_until_its_own_reply, const char* others_write, "other", "k") {
+    node.set_round_trip(100ms);
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    async_session own = c.new_session();
+    call(own, get("k")).value();
+    EXPECT_FALSE(call(c, set("k", "old").within(20ms)));
+    const auto later = start(own, set("k", "new").within(500ms));
+    for (int i = 0; i < 30; ++i) EXPECT_FALSE(call(c, set(others_write, "impatient").within(20ms)));
+    EXPECT_EQ(ending_of(later.get()), "ok");
 }
 
 }  // namespace

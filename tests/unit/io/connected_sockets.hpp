@@ -37,6 +37,7 @@ class connected_sockets {
         EXPECT_EQ(io::system::receive(own(), byte).bytes, 1U);
     }
     void end() { peer_.close(); }
+    void close_own() { own_.close(); }
 
   private:
     using tcp = boost::asio::ip::tcp;

@@ -103,6 +103,19 @@ TEST(system_sockets, writes_to_a_closed_peer_fail_without_a_signal) {
     EXPECT_TRUE(is_closed(system::send_gathered(link.own(), std::array<std::string_view, 2>{"x", "y"})));
 }
 
+TEST(system_sockets, a_reset_discards_what_the_peer_has_not_received) {
+    connected_sockets link;
+    const std::string part(65536, 'x');
+    std::size_t written = 0;
+    while (const std::size_t more = system::send(link.own(), part).bytes) written += more;
+    system::reset_connection(link.own());
+    link.close_own();
+    std::string all(written, '\0');
+    boost::system::error_code end;
+    EXPECT_LT(boost::asio::read(link.peer(), boost::asio::buffer(all), end), written);
+    EXPECT_EQ(end, boost::asio::error::connection_reset);
+}
+
 TEST(system_sleep, does_not_begin_if_the_word_has_changed_and_ends_at_the_deadline) {
     const std::atomic<std::uint32_t> word{1};
     EXPECT_TRUE(system::sleep(word, 0, 1, nullptr));

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <vector>
+
 #include <valkeyxx/command.hpp>
 
 namespace valkeyxx::routing::apart_rule_test {
@@ -55,24 +57,55 @@ TEST(apart_rule, passes_a_transfer_only_with_a_connection_and_at_the_first_attem
     EXPECT_FALSE(passes_transfer({.has_transfer = true, .has_connection = true, .has_failed = true}));
 }
 
-TEST(given_up_writes, precede_the_commands_that_may_reach_their_keys) {
-    given_up_writes writes;
-    EXPECT_FALSE(writes.precede(every_slot));
-    writes.add(keys_reached_by(facts_of("SET", "{a}1", "1")), 0);
-    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("GET", "{a}2"))));
-    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("FLUSHALL"))));
-    EXPECT_FALSE(writes.precede(keys_reached_by(facts_of("SET", "b", "1"))));
-    writes.add(keys_reached_by(facts_of("MSET", "c", "1", "d", "1")), 1);
-    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("SET", "b", "1"))));
-    EXPECT_FALSE(writes.precede(no_slot));
+template <class... Words>
+std::vector<order_key> slots_of(const Words&... words) {
+    const auto command = raw(words...);
+    return slots_reached_by(command.encoded().facts(), command.encoded().bytes());
 }
 
-TEST(given_up_writes, count_until_the_last_has_its_reply) {
+TEST(given_up_writes, precede_the_commands_that_may_reach_their_slots) {
     given_up_writes writes;
-    writes.add(1, 9);
-    writes.add(2, 4);
+    EXPECT_FALSE(writes.precede(slots_of("FLUSHALL"), 0));
+    writes.add(slots_of("SET", "{a}1", "1"), 0, 0, 0);
+    EXPECT_TRUE(writes.precede(slots_of("GET", "{a}2"), 0));
+    EXPECT_TRUE(writes.precede(slots_of("MGET", "b", "{a}2"), 0));
+    EXPECT_TRUE(writes.precede(slots_of("FLUSHALL"), 0));
+    EXPECT_FALSE(writes.precede(slots_of("MSET", "b", "1", "c", "1"), 0));
+    writes.add(slots_of("MSET", "c", "1", "d", "1"), 1, 0, 0);
+    EXPECT_TRUE(writes.precede(slots_of("SET", "d", "1"), 0));
+    EXPECT_FALSE(writes.precede(slots_of("SET", "b", "1"), 0));
+}
+
+TEST(given_up_writes, precede_all_commands_if_their_keys_are_not_known) {
+    for (const auto& slots : {slots_of("FLUSHALL"), slots_of("EVAL", "return 1", 0), slots_of("NO.SUCH", "a")}) {
+        given_up_writes writes;
+        writes.add(slots, 0, 0, 0);
+        EXPECT_TRUE(writes.precede(slots_of("GET", "b"), 0));
+        EXPECT_FALSE(writes.precede(slots_of("GET", "b"), 1));
+    }
+}
+
+TEST(given_up_writes, count_each_until_its_own_reply) {
+    given_up_writes writes;
+    writes.add(slots_of("INCR", "a"), 9, 0, 0);
+    writes.add(slots_of("INCR", "b"), 4, 0, 0);
+    EXPECT_TRUE(writes.precede(slots_of("GET", "b"), 4));
+    EXPECT_FALSE(writes.precede(slots_of("GET", "b"), 5));
+    EXPECT_TRUE(writes.precede(slots_of("GET", "a"), 9));
     EXPECT_FALSE(writes.are_answered(9));
     EXPECT_TRUE(writes.are_answered(10));
+    EXPECT_FALSE(writes.precede(slots_of("FLUSHALL"), 10));
+}
+
+TEST(given_up_writes, need_not_precede_a_call_that_had_started_before_they_failed) {
+    given_up_writes writes;
+    const auto slots = slots_of("INCR", "a");
+    writes.add(slots, 1, 0, 10);
+    writes.add(slots, 2, 0, 20);
+    EXPECT_FALSE(writes.precede(slots, 0, 10));
+    EXPECT_TRUE(writes.precede(slots, 1, 20));
+    EXPECT_FALSE(writes.precede(slots, 2, 20));
+    EXPECT_TRUE(writes.precede(slots, 2, 21));
 }
 
 }  // namespace

@@ -73,9 +73,9 @@ TEST(node_facts, a_younger_client_with_the_same_id_is_another_one) {
 }
 
 TEST(node_facts, a_client_stays_the_same_if_the_clocks_drift_apart) {
-    const value day_old = reply_from(bulk(entry("age=9", "age=86390")));
-    EXPECT_TRUE(is_same_client(day_old, 7, std::chrono::hours{24}));
-    EXPECT_FALSE(is_same_client(day_old, 7, std::chrono::hours{25}));
+    const std::string day_old = bulk(entry("age=9 idle=3 flags=N", "age=86390 idle=3 flags=b"));
+    EXPECT_EQ(work(day_old, std::chrono::hours{24}), client_work{.waits = true});
+    EXPECT_EQ(work(day_old, std::chrono::hours{25}), client_work{});
 }
 
 TEST(node_facts, of_a_client_nothing_is_known_by_an_answer_of_another_shape) {
@@ -308,15 +308,32 @@ TEST(node_facts, the_zone_is_the_value_of_its_line) {
     EXPECT_EQ(read_zone("availability_zone"), "");
 }
 
-TEST(is_same_client, goes_by_its_number_and_by_how_long_it_is_connected) {
-    const auto is_it = [](const std::string& line, int seconds) {
-        return is_same_client(reply_from(bulk(line)), 7, std::chrono::seconds{seconds});
-    };
-    EXPECT_TRUE(is_it("id=7 addr=127.0.0.1:5000 age=20 idle=0", 20));
-    EXPECT_TRUE(is_it("id=7 addr=127.0.0.1:5000 age=20 idle=0", 21));  // parts of a second
-    EXPECT_FALSE(is_it("id=7 addr=127.0.0.1:5000 age=20 idle=0", 22)) << "the server was started again";
-    EXPECT_FALSE(is_it("id=71 addr=127.0.0.1:5000 age=20 idle=0", 20));
-    EXPECT_FALSE(is_it("", 0)) << "there is none";
+listing found(const std::string& list, std::string_view run_id, const client_identity& client) {
+    return find_client(reply_from(bulk(list)), run_id, client);
+}
+
+TEST(find_client, goes_by_the_id_at_the_same_server_whatever_its_clock_says) {
+    const client_identity own{7, "first", "10.0.0.1:4000"};
+    for (const char* age : {"age=9", "age=0", "age=-5", ""})
+        EXPECT_EQ(found(entry("age=9", age), "first", own), listing::present) << age;
+    EXPECT_EQ(found("id=71 addr=10.0.0.1:4000", "first", own), listing::absent);
+    EXPECT_EQ(found("", "first", own), listing::absent);
+    EXPECT_EQ(found("id=7 addr=10.0.0.1:4000", "second", own), listing::absent);
+}
+
+TEST(find_client, needs_the_address_if_a_run_id_is_unknown) {
+    for (const auto& [before, now] : {std::pair{"", ""}, {"first", ""}, {"", "first"}}) {
+        EXPECT_EQ(found(entry(), now, {7, before, "127.0.0.1:51234"}), listing::present);
+        for (const char* address : {"127.0.0.1:5123", "127.0.0.1:6379", ""})
+            EXPECT_EQ(found(entry(), now, {7, before, address}), listing::doubtful) << address;
+        EXPECT_EQ(found("id=7 addr= age=9", now, {7, before, ""}), listing::doubtful);
+        EXPECT_EQ(found("", now, {7, before, ""}), listing::absent);
+    }
+}
+
+TEST(find_client, concludes_nothing_from_a_reply_that_is_no_list) {
+    EXPECT_EQ(found("not supported", "first", {7, "first"}), listing::doubtful);
+    EXPECT_EQ(find_client(reply_from(":0\r\n"), "first", {7, "first"}), listing::doubtful);
 }
 
 TEST(node_facts, eviction_matters_only_with_a_limit) {

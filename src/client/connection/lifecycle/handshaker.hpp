@@ -66,6 +66,8 @@ class handshaker final : private protocol::membership {
     /// The ID of the server's process, in which client_id() is valid; empty: it was not asked, or has not told it. It
     /// stays after the end of the connection, until the next handshake has succeeded.
     [[nodiscard]] const std::string& run_id() const noexcept { return run_id_; }
+    /// The same, but empty behind a proxy, which may pass INFO on to any of its servers, and has its own client IDs.
+    [[nodiscard]] std::string sure_run_id() const { return may_be_proxy_ ? std::string{} : run_id_; }
     /// See protocol::handshake::is_anonymous().
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
     /// The connection has been idle for long, and its node may have changed clusters meanwhile.

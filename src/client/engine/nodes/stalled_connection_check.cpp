@@ -162,10 +162,10 @@ class stalled_connection_check::question final : private timed {
     [[nodiscard]] answer read(reply_view reply, connection& c, subject& s) const {
         const std::int64_t client = c.client_id();
         if (!asks_for_list_ || client == 0) return answer::does_not_tell;
-        // A proxy has its own IDs, and may pass INFO on to any of its servers.
+        const topology::client_identity own{client, c.greeting().sure_run_id(), c.own_address()};
+        const std::string answered_by = query_.answered_on().greeting().sure_run_id();
         // A single server may only have paused writes while its address has passed to its successor.
-        if (!c.greeting().may_be_proxy() &&
-            protocol::are_different_servers(c.greeting().run_id(), query_.answered_on().greeting().run_id())) {
+        if (protocol::are_different_servers(own.run_id, answered_by)) {
             if (engine_.layout() != detail::layout::one_server || c.reading()) return answer::owes_nothing;
             // Once the successor is known, only writes without a reply keep the connection open. A WAIT does not.
             if (!engine_.router().is_primary(c.node()) && !engine_.recovery().has_calls_to_drain(c))
@@ -173,7 +173,9 @@ class stalled_connection_check::question final : private timed {
             engine_.updater().primary_down(c.node(), io::clock::now());
             return answer::does_not_tell;
         }
-        const auto before = std::exchange(s.work, topology::read_client_work(reply, client, *s.connected_for));
+        const bool is_own = topology::find_client(reply, answered_by, own) == topology::listing::present;
+        const auto least_age = is_own ? std::chrono::seconds{} : *s.connected_for;
+        const auto before = std::exchange(s.work, topology::read_client_work(reply, client, least_age));
         switch (s.work ? topology::outlook_of(*s.work, before) : topology::outlook::unclear) {
             case topology::outlook::replies:
                 return answer::works;

@@ -6,11 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "protocol/run_id_memory.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/retry/repeat_rule.hpp"
-#include "topology/node_facts.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -21,6 +20,8 @@ namespace {
 constexpr std::chrono::milliseconds between_fence_checks{100};
 // TCP has given up a closed connection long before.
 constexpr std::chrono::minutes longest_fence{30};
+constexpr const char* is_not_identified =
+    "the server's answer does not identify the connection; behind NAT or a load balancer, that needs the right to INFO";
 
 // A command that blocks has no order, and may be given up at any time.
 bool is_write(const request& r) noexcept {
@@ -28,9 +29,14 @@ bool is_write(const request& r) noexcept {
 }
 
 bool may_be_repeated_late(const request& r) noexcept {
-    const routing::second_run again = routing::second_run_of(r.facts());
     const bool is_repeatable = r.facts().repeatable || r.own().repeatable();
-    return is_repeatable && again != routing::second_run::reads && again != routing::second_run::skipped;
+    return is_repeatable && !routing::only_reads(r.facts()) && r.facts().how != handling::once_script;
+}
+
+// The script in place of a command need not name all its keys.
+std::vector<routing::order_key> slots_of(const request& r) {
+    if (r.is_wrapped()) return {routing::keys_reached_by(r.facts())};
+    return routing::slots_reached_by(r.facts(), r.bytes());
 }
 
 }  // namespace
@@ -44,20 +50,17 @@ auto write_fences::find(const connection& on) noexcept -> position {
     return std::ranges::find_if(all_, [&on](const fence& f) { return f.on.is(on); });
 }
 
-auto write_fences::fence_of(connection& on) -> fence& {
-    if (const auto known = find(on); known != all_.end()) {
-        if (known->is_answered()) known->writes = {};
-        return *known;
+auto write_fences::add(connection& on, const request& write) -> fence& {
+    auto f = find(on);
+    if (f == all_.end()) {
+        nodes_.try_emplace(on.node());
+        f = all_.insert(f, {.on = connection_mark{on},
+                            .node = on.node(),
+                            .client = {on.client_id(), on.greeting().sure_run_id(), on.own_address()}});
+        follow_server(*f);
     }
-    nodes_.try_emplace(on.node());
-    all_.push_back({.on = connection_mark{on},
-                    .node = on.node(),
-                    .client_id = on.client_id(),
-                    .ready_at = on.ready_at(),
-                    .run_id = on.greeting().run_id(),
-                    .may_be_proxy = on.greeting().may_be_proxy()});
-    follow_server(all_.back());
-    return all_.back();
+    f->writes.add(slots_of(write), write.position, on.oldest(), engine_.counters().commands);
+    return *f;
 }
 
 void write_fences::wait_for_replies(fence& f) noexcept {
@@ -78,7 +81,7 @@ void write_fences::server_is_at(routing::node_id node, std::string run_id) {
 }
 
 void write_fences::follow_server(fence& f) noexcept {
-    if (moved_server_.empty() || f.may_be_proxy || f.run_id != moved_server_ || f.node == moved_to_) return;
+    if (moved_server_.empty() || f.client.run_id != moved_server_ || f.node == moved_to_) return;
     const routing::node_id before = std::exchange(f.node, moved_to_);
     if (f.now == state::asking) f.now = state::closed;
     if (f.now == state::shared) wait_for_replies(f);
@@ -110,11 +113,9 @@ void write_fences::lift_outdated() noexcept {
 bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     connection& on = *r.wire.on;
     if (!is_write(r)) return on.has_one_user() && r.terms().like_shared && keeps_open(on);
-    fence& f = fence_of(on);
-    f.writes.add(routing::keys_reached_by(r.facts()), r.position);
+    fence& f = add(on, r);
     if (!on.has_one_user() || !r.terms().like_shared) return false;  // a session's connection is closed next
     if (f.now != state::exclusive) f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
-    f.holds_reads = true;
     wait_for_replies(f);
     if (why == giving_up::expired) engine_.updater().want(io::clock::now());  // a silent node may have been replaced
     return true;
@@ -128,13 +129,14 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
 bool write_fences::keeps_open(const connection& on) noexcept {
     const auto f = find(on);
     if (f == all_.end() || f->now != state::exclusive || f->is_answered()) return false;
-    f->writes.add(routing::no_slot, on.next() - 1);
+    f->writes.add({}, on.next() - 1, on.oldest(), 0);
     return true;
 }
 
 bool write_fences::precede(const command_facts& command) const noexcept {
+    const routing::order_key keys = routing::keys_reached_by(command);
     return has_gap_ || std::ranges::any_of(all_, [&](const fence& f) {
-               return f.now == state::shared && f.writes.precede(routing::keys_reached_by(command)) && !f.is_answered();
+               return f.now == state::shared && !f.is_answered() && f.writes.precede({&keys, 1}, f.on.open()->oldest());
            });
 }
 
@@ -155,7 +157,12 @@ void write_fences::on_due(io::time_point now) {
             f->on.open()->fail(base::brief_error(errc::timed_out, "a write that was given up had no reply"));
         }
     }
-    if (std::ranges::any_of(all_, &fence::is_watched)) engine_.timers().add(*this, now + between_fence_checks);
+    for (fence& f : all_) {
+        if (!f.is_watched) continue;
+        const std::uint64_t oldest = f.on.open()->oldest();
+        if (std::exchange(f.oldest, oldest) != oldest) engine_.order().wake_line(retry_queue::fence);
+        engine_.timers().add(*this, now + between_fence_checks);
+    }
     for (auto& [node, at] : nodes_) {
         if (at.is_busy && engine_.order().retries().holds_for(retry_queue::fence)) ask_next(node);
     }
@@ -166,29 +173,32 @@ void write_fences::on_due(io::time_point now) {
 
 void write_fences::closing(connection& c, const connection_end& how) noexcept try {
     if (engine_.closed()) return;  // No request follows, and each connection would search all fences.
-    if (const auto known = find(c); known != all_.end() && (how.by_server || known->is_answered())) lift(known);
-    if (how.by_server) return;
+    if (const auto known = find(c); known != all_.end() && known->is_answered()) lift(known);
     c.for_each_in_flight([&](const request& r) {
-        if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r)))
-            fence_of(c).writes.add(routing::keys_reached_by(r.facts()), r.position);
+        if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r))) add(c, r);
     });
     const auto f = find(c);
     if (f == all_.end()) return;
     f->now = state::closed;
     f->is_watched = false;
+    f->by_server = how.by_server;
+    f->oldest = c.oldest();
     f->close_at = io::clock::now();
     engine_.order().wake_line(retry_queue::fence);  // The first of them has the server asked.
-    if (f->client_id != 0) return;                  // node_health reviews the node when the connection has ended.
-    cannot_close(f->node, base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
-    lift(f);
+    if (f->client.id != 0) return;                  // node_health reviews the node when the connection has ended.
+    cannot_close(f, base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
 } catch (const std::bad_alloc&) {
     unclosed_anywhere_ = engine_.counters().commands;
     warn(c.node(), base::no_memory(executed::no));
 }
 
-void write_fences::cannot_close(routing::node_id node, const error& why) noexcept {
-    nodes_.find(node)->second.unclosed = engine_.counters().commands;
-    warn(node, why);
+// An end from the other side nearly always comes from the server, and so is no reason for a warning.
+void write_fences::cannot_close(position f, const error& why) noexcept {
+    if (!f->by_server) {
+        nodes_.find(f->node)->second.unclosed = engine_.counters().commands;
+        warn(f->node, why);
+    }
+    lift(f);
 }
 
 void write_fences::warn(routing::node_id node, const error& why) noexcept {
@@ -224,13 +234,18 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
     return std::ranges::any_of(all_, [&](const fence& f) { return f.node == node && holds(f, r); });
 }
 
-bool write_fences::holds(const fence& f, const request& r) noexcept {
+bool write_fences::holds(const fence& f, const request& r) noexcept try {
     if (f.now == state::shared && (r.session() == nullptr || !is_write(r) || f.is_answered())) return false;
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
-    if (f.now >= state::closed && r.order.may_arrive) return true;
     const bool is_concerned =
-        f.holds_reads ? routing::is_same_on_any_connection(r.facts()) : routing::may_have_effect(r.facts());
-    return is_concerned && f.writes.precede(routing::keys_reached_by(r.facts()));
+        routing::may_have_effect(r.facts()) || r.facts().route == key_route::slot || routing::spans_slots(r.facts());
+    if (!is_concerned && (f.now < state::closed || !r.order.may_arrive)) return false;
+    const auto on = f.now < state::closed ? f.on.open() : nullptr;
+    // A session would wait for ever if writes for its slot keep timing out.
+    return f.writes.precede(slots_of(r), on ? on->oldest() : f.oldest,
+                            f.now == state::shared ? r.number() : UINT64_MAX);
+} catch (const std::bad_alloc&) {
+    return true;
 }
 
 bool write_fences::looks_at(request& r, routing::node_id node) {
@@ -256,7 +271,7 @@ void write_fences::ask_next(routing::node_id node) {
     const auto is_closed = [node](const fence& f) { return f.node == node && f.now == state::closed; };
     std::vector<std::int64_t> clients;
     for (const fence& f : all_) {
-        if (is_closed(f)) clients.push_back(f.client_id);
+        if (is_closed(f)) clients.push_back(f.client.id);
     }
     if (clients.empty()) return;
     at_node& at = nodes_.find(node)->second;
@@ -267,20 +282,10 @@ void write_fences::ask_next(routing::node_id node) {
     if (!at.query)
         at.query.emplace(engine_, node, routing::query{}, [this, node](const auto& answer) { told(node, answer); });
     at.is_busy = false;
-    at.asked = command_id::client_list;
-    at.asked_at = io::clock::now();
+    at.killed = 0;
+    at.query->wire.on = nullptr;  // It may fail without a connection.
     for (fence& f : all_) f.now = is_closed(f) ? state::asking : f.now;
-    at.query->ask(std::move(list), at.asked_at + engine_.settings().command_timeout);
-}
-
-// The address may lead to another server by now, and a server that has restarted uses the same IDs again.
-bool write_fences::is_listed(const fence& f, const at_node& at, reply_view list) {
-    // A proxy may pass INFO on to any of its servers.
-    const auto& now = at.query->answered_on().greeting();
-    if (!now.may_be_proxy() && protocol::are_different_servers(f.run_id, now.run_id())) return false;
-    // Not the time of the answer, which the client may read much later than the server has written it.
-    const auto connected_for = std::chrono::floor<std::chrono::seconds>(at.asked_at - f.ready_at);
-    return topology::is_same_client(list, f.client_id, connected_for);
+    at.query->ask(std::move(list), io::clock::now() + engine_.settings().command_timeout);
 }
 
 void write_fences::told(routing::node_id node, const result<reply_view>& answer) {
@@ -307,30 +312,33 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
 
 void write_fences::conclude(routing::node_id node, const result<reply_view>& answer) {
     at_node& at = nodes_.find(node)->second;
-    const bool is_list = at.asked == command_id::client_list;
-    const auto is_expected = [is_list](value_kind kind) {
-        return is_list ? kind == value_kind::bulk_string || kind == value_kind::verbatim_string
-                       : kind == value_kind::integer;
-    };
-    const bool is_clear = answer && is_expected(answer->kind());
-    if (!is_clear) {
-        cannot_close(node, !answer ? answer.error()
-                                   : base::brief_error(errc::unexpected_reply,
-                                                       "the answer does not show whether the connection is closed"));
-    }
+    const std::string run_id = answer ? at.query->answered_on().greeting().sure_run_id() : std::string{};
     std::vector<std::int64_t> to_close;
     for (auto next = all_.begin(); next != all_.end();) {
         const auto f = next++;
         if (f->node != node || f->now != state::asking) continue;
-        if (!is_clear || (is_list ? !is_listed(*f, at, *answer) : f->client_id == at.killed)) {
+        using enum topology::listing;
+        const auto found = !answer                                 ? doubtful
+                           : at.killed == 0                        ? topology::find_client(*answer, run_id, f->client)
+                           : answer->kind() != value_kind::integer ? doubtful
+                           : f->client.id == at.killed             ? absent
+                                                                   : present;
+        if (found == doubtful) {
+            cannot_close(f, answer ? base::brief_error(errc::unexpected_reply, is_not_identified) : answer.error());
+        } else if (found == absent) {
             lift(f);
-        } else if (is_list) {
-            to_close.push_back(f->client_id);
+        } else if (at.killed == 0) {
+            to_close.push_back(f->client.id);
         } else {
             f->now = state::closed;
         }
     }
-    if (!to_close.empty()) kill(at, to_close);
+    if (!to_close.empty()) return kill(at, to_close);
+    connection* const on = at.query->wire.on;
+    if (on == nullptr || !on->is_for_probes() || !on->ready()) return;
+    // The requests that have waited need a connection now, and the server may have room for only this one.
+    on->renew();
+    engine_.dialling_of(node).ended_idle();
 }
 
 // The shared connection may hold a second question back until it is replaced, and so gets only one.
@@ -342,7 +350,6 @@ void write_fences::kill(at_node& at, std::span<const std::int64_t> clients) {
     for (std::size_t i = 1; i < clients.size() && at.query->answered_on().exclusive(); ++i)
         engine_.queries().ask_beside(*at.query, query_for(i), deadline);
     routing::query first = query_for(0);
-    at.asked = command_id::client_kill;
     at.killed = clients.front();
     at.query->ask_same_server(std::move(first), deadline);
 }

@@ -1,10 +1,11 @@
 // Keeps a write that has no reply from taking effect after a later one.
 //
-// If such a write was given up, or the client has closed its connection, the server may still run it. So its slots are
-// *fenced* at that node: they use no other connection until the write has its reply, or the server has closed the
-// connection. The client has the server do that with CLIENT KILL. If it cannot, the fence is lifted, and the writes
-// that were on the connection are not repeated at that node. The fences of a single server follow it to another
-// address. Requires the engine's lock.
+// If such a write was given up, or its connection has ended, the server may still run it. Also an end from the other
+// side proves nothing: a firewall or proxy may have caused it. So the slots of the write are *fenced* at that node:
+// they use no other connection until the write has its reply, or the server has closed the connection. The client has
+// the server do that with CLIENT KILL. If it cannot, the fence is lifted, and the writes on a connection that the
+// client itself has closed are not repeated at that node. The fences of a single server follow it to another address.
+// Requires the engine's lock.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "routing/apart/apart_rule.hpp"
+#include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
 
@@ -67,24 +69,21 @@ class write_fences final : private timed {
         shared,     // the connection is open, and later calls can follow the writes; those of sessions cannot
         exclusive,  // later calls take another connection; it is open until its replies have arrived, or until
                     // `close_at`
-        closed,     // by the client
+        closed,     // at the client
         asking,     // the server is being asked to close it
     };
     struct fence {
         connection_mark on;
         routing::node_id node = routing::no_node;
         state now = state::shared;
-        bool holds_reads = false;
         bool is_watched = false;  // by the timer: it is `exclusive`, or a session waits for it
+        bool by_server = false;   // see connection_end
         routing::given_up_writes writes{};
+        std::uint64_t oldest = 0;  // of its connection: when the timer last looked, or when it was closed
         // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
         std::uint64_t last_passing = 0;
         io::time_point close_at{};
-        // These identify the connection at the server.
-        std::int64_t client_id = 0;
-        io::time_point ready_at{};
-        std::string run_id{};
-        bool may_be_proxy = false;  // A proxy may show the run ID of any of its servers.
+        topology::client_identity client{};
 
         // Requires that it is `shared` or `exclusive`. A connection that ends with such writes is `closed` first.
         [[nodiscard]] bool is_answered() const noexcept;
@@ -92,9 +91,7 @@ class write_fences final : private timed {
     // For a node that has had a fence.
     struct at_node {
         std::optional<internal_query> query;
-        command_id asked = command_id::client_list;
-        std::int64_t killed = 0;  // the connection that the query closes
-        io::time_point asked_at{};
+        std::int64_t killed = 0;  // the connection that the query closes; 0: it asks for the list
         bool has_failed = false;  // the last query has not reached the server
         bool is_busy = false;     // the server has put it off
         // The number of the last call that had started when one of its connections could not be closed.
@@ -103,7 +100,7 @@ class write_fences final : private timed {
     using position = std::list<fence>::iterator;
 
     [[nodiscard]] position find(const connection& on) noexcept;
-    [[nodiscard]] fence& fence_of(connection& on);
+    fence& add(connection& on, const request& write);
     void wait_for_replies(fence& f) noexcept;
     void follow_server(fence& f) noexcept;
     [[nodiscard]] bool looks_at(request& r, routing::node_id node);
@@ -112,8 +109,7 @@ class write_fences final : private timed {
     void told(routing::node_id node, const result<reply_view>& answer);
     void conclude(routing::node_id node, const result<reply_view>& answer);
     void kill(at_node& at, std::span<const std::int64_t> clients);
-    [[nodiscard]] static bool is_listed(const fence& f, const at_node& at, reply_view list);
-    void cannot_close(routing::node_id node, const error& why) noexcept;
+    void cannot_close(position f, const error& why) noexcept;
     void warn(routing::node_id node, const error& why) noexcept;
     void lift(position f) noexcept;
     void lift_outdated() noexcept;

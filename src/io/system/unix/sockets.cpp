@@ -89,6 +89,15 @@ void shut_down(int socket) noexcept {
     ::shutdown(socket, SHUT_RDWR);
 }
 
+void reset_connection(int socket) noexcept {
+    const linger none{.l_onoff = 1, .l_linger = 0};
+    static_cast<void>(::setsockopt(socket, SOL_SOCKET, SO_LINGER, &none, sizeof none));
+#ifdef __linux__
+    const sockaddr nowhere{.sa_family = AF_UNSPEC, .sa_data = {}};  // A forked child would keep the socket open.
+    static_cast<void>(::connect(socket, &nowhere, sizeof nowhere));
+#endif
+}
+
 std::error_code lookup_failure(int code) noexcept {
     return code == EAI_SYSTEM ? last_socket_error() : std::error_code{};
 }

@@ -1,6 +1,7 @@
 // The servers of a scenario: their faults, and what they have seen.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <memory>
@@ -24,6 +25,9 @@ class connection_set {
     [[nodiscard]] int accepted() const { return static_cast<int>(all_.size()); }
     /// How many the clients have not closed.
     [[nodiscard]] int open() const;
+    [[nodiscard]] int reset_by_clients() const {
+        return static_cast<int>(std::ranges::count_if(all_, &simulation::link::was_reset_by_client));
+    }
     /// How many have a command that waits at the server.
     [[nodiscard]] int blocked() const;
 
@@ -37,6 +41,8 @@ class connection_set {
     void lose_next_reply() { apply("cut at their next reply", &simulation::link::cut_next_reply); }
     /// Also those that are on their way.
     void hold_packets() { apply("held up", &simulation::link::hold_up); }
+    /// The same, and the clients get a reset. The server is not told.
+    void reset_by_firewall() { apply("reset by a firewall", &simulation::link::reset_by_firewall); }
     void release_packets() { apply("no longer held up", &simulation::link::let_go); }
 
   private:
