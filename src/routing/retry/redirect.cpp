@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <initializer_list>
 #include <utility>
 
 #include <valkeyxx/slot.hpp>
@@ -90,28 +91,22 @@ rejection read_condition(std::string_view error) noexcept {
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
 
-// Proxies send the system's text for the error of their socket, or one of a few texts of their own. For a command that
-// Envoy has divided among servers, it reports one of the errors or only their number. So other parts may have run, even
-// after "no upstream host".
+// Each proxy has its own words for a loss, so the lists name what is none. Only the usual words of twemproxy and Envoy
+// count at any peer, since the handshake does not show every proxy.
 bool is_lost_by_proxy(std::string_view error, bool may_be_proxy) noexcept {
-    constexpr std::array texts{"Connection timed out"sv,
-                               "Operation timed out"sv,
-                               "Connection reset by peer"sv,
-                               "Connection refused"sv,
-                               "Broken pipe"sv,
-                               "Software caused connection abort"sv,
-                               "Transport endpoint is not connected"sv,
-                               "Host is down"sv,
-                               "No route to host"sv,
-                               "Network is unreachable"sv,
-                               "upstream failure"sv,
-                               "upstream protocol error"sv,
-                               "no upstream host"sv,
-                               "all responses not same"sv};
+    const auto begins = [&error](std::initializer_list<std::string_view> texts) {
+        return std::ranges::any_of(texts, [error](std::string_view text) { return error.starts_with(text); });
+    };
     if (error.starts_with("ERR ")) error.remove_prefix(4);
-    if (may_be_proxy && (error == "unknown" || error == "Invalid argument")) return true;
-    if (error.starts_with("finished with ") && error.ends_with(" error(s)")) return true;
-    return std::ranges::find(texts, error) != texts.end();
+    if (begins({"Connection ", "upstream ", "no upstream host", "all responses not"})) return true;
+    if (begins({"finished with "}) && error.ends_with(" error(s)")) return true;
+    if (!may_be_proxy || read_rejection(error) != rejection::none) return false;
+    if (error.find("user_script:") != error.npos || error.find("user_function:") != error.npos) return false;
+    return !begins({"WRONGTYPE ", "EXECABORT ", "CROSSSLOT ", "BUSY", "OOM ", "MISCONF ", "NOPERM ", "NOAUTH "}) &&
+           !begins({"WRONGPASS ", "NOGROUP ", "ONCE", "HASHVERSION ", "exactly-once ", "ACL failure in script"}) &&
+           !begins({"unknown command", "unknown subcommand", "unsupported command", "invalid request"}) &&
+           !begins({"wrong number of arguments", "syntax error", "value is ", "hash value is ", "increment "}) &&
+           !begins({"invalid expire time", "no such key", "index out of range", "Invalid stream", "The ID specified"});
 }
 
 retry_on retry_needs(rejection kind) noexcept {

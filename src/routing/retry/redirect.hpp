@@ -67,9 +67,9 @@ rejection read_rejection(std::string_view error) noexcept;
 /// command is only tried again after it if that is asked for (retry_on).
 rejection read_condition(std::string_view error) noexcept;
 
-/// Whether a proxy has sent this error in place of a reply that it has not got from the server. The command may have
-/// run, or may still run.
-/// @param may_be_proxy  also accepts texts that a script or a module could return
+/// Whether a proxy may have sent this error in place of a reply that it has not got from the server. The command may
+/// have run, or may still run.
+/// @param may_be_proxy  then this holds for every error that is not known as a refusal
 bool is_lost_by_proxy(std::string_view error, bool may_be_proxy = false) noexcept;
 
 /// What `config::retries` must contain for a retry after this rejection.

@@ -25,7 +25,7 @@ using namespace commands;
 std::optional<answer> strictly(int /*connection*/, const fake_server::request& r) {
     constexpr std::array known{"PING", "GET", "SET", "INCR", "DEL", "EVAL", "EVALSHA"};
     if (std::ranges::find(known, r[0]) == known.end()) return answer::close();
-    if (std::ranges::find(r, "late") != r.end()) return resp::error("ERR Connection timed out");
+    if (std::ranges::find(r, "late") != r.end()) return resp::error("ERR server connection close");
     return std::nullopt;
 }
 

@@ -78,6 +78,22 @@ TEST(redirect, errors_of_a_proxy_about_its_servers_leave_the_outcome_open) {
         EXPECT_FALSE(is_lost_by_proxy(text)) << text;
 }
 
+TEST(redirect, behind_a_proxy_only_a_known_refusal_says_that_a_command_has_not_run) {
+    for (const auto* text :
+         {"ERR server connection close", "ERR handle response, backend conn reset", "ERR unknown", "ERR Broken pipe",
+          "ERR Invalid argument", "TIMEOUT no reply", "backend down", "ERR", ""}) {
+        EXPECT_TRUE(is_lost_by_proxy(text, true)) << text;
+        EXPECT_FALSE(is_lost_by_proxy(text, false)) << text;
+    }
+    for (const auto* text :
+         {"WRONGTYPE Operation against a key", "ERR value is not an integer or out of range", "ERR syntax error",
+          "ERR unknown command 'HELLO'", "unsupported command 'role'", "NOSCRIPT No matching script.", "LOADING",
+          "MOVED 866 a:1", "READONLY You can't write", "OOM command not allowed", "ONCEPROXY it has not run",
+          "EXECABORT Transaction discarded", "ERR failed script: 1f, on @user_script:1."}) {
+        EXPECT_FALSE(is_lost_by_proxy(text, true)) << text;
+    }
+}
+
 TEST(redirect, ordinary_errors_are_the_callers) {
     for (const auto text : {"ERR unknown command", "WRONGTYPE Operation", "NOAUTH x", "moved 866 a:1", "MOVEDX 866 a:1",
                             "XMOVED 866 a:1", " MOVED 866 a:1", "ASKING 866 a:1", "MOVED\t866\ta:1", "MOVED\r866", "",
