@@ -86,7 +86,7 @@ class measurement {
             for (std::size_t bytes = 0; number < plan_.keys && batch.size() < keys_at_once && bytes < bytes_at_once;
                  ++number, bytes += plan_.size) {
                 const auto key = workload.key({bench_operation::kind::set, number});
-                batch.add(commands::set(key, workload.value(key)));
+                batch.add(commands::set(key, workload.value(key)).repeatable());
             }
             const auto done = driver_->execute(batch);
             if (done.ok()) continue;

@@ -222,7 +222,7 @@ TEST(shared_cache, forgets_what_commands_change_that_take_effect_once) {
     EXPECT_TRUE(writer.execute(batch).ok());
     EXPECT_EQ(read_cached(writer, "{t}y"), "6");
     settle(idle, "{t}y");
-    // In a stream, commands that are safe to repeat are grouped, too.
+    // In a stream, a read is grouped with a later write, too.
     const std::vector<command<value>> reads_first{get("{t}x").as<value>(), set("{t}y", "7").as<value>()};
     execute_stream(writer, reads_first, [](std::size_t, const result<value>& r) { EXPECT_TRUE(r); });
     EXPECT_EQ(read_cached(writer, "{t}y"), "7");

@@ -188,7 +188,7 @@ TEST_P(named_server, first_server_is_used_again_if_its_successor_is_gone) {
     client c = client_of_successor();
     two.kill9();
     one.admin()({"REPLICAOF", "NO", "ONE"});
-    c.execute(set("k", "3"));
+    c.execute(set("k", "3").repeatable());
     EXPECT_EQ(one.admin()({"GET", "k"}), "3");
     two.restart();
 }
@@ -198,7 +198,7 @@ TEST_P(named_server, successor_may_restart_while_the_first_server_is_its_replica
     client c = client_of_successor();
     two.kill9();
     two.start();
-    c.execute(set("k", "3"));
+    c.execute(set("k", "3").repeatable());
     EXPECT_EQ(two.admin()({"GET", "k"}), "3");
 }
 

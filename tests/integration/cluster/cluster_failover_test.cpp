@@ -111,7 +111,7 @@ TEST_F(cluster_failover, killed_primary_costs_only_what_was_in_flight_and_cannot
     };
     for (int i = 0; i < 3; ++i) {
         traffic(incrs, incr(counter));
-        traffic(sets, set(text, "value"));
+        traffic(sets, set(text, "value").repeatable());
     }
     traffic(others, incr(elsewhere));
     poll_until("the load", [&] { return incrs.acknowledged > 500 && sets.acknowledged > 500; });
@@ -152,7 +152,7 @@ TEST_F(cluster_failover, asynchronous_load_survives_a_killed_primary) {
         });
     };
     std::function<void()> set_on = [&] {
-        client.execute(set(text, "value"), [&, begun = clock::now()](result<bool> r) {
+        client.execute(set(text, "value").repeatable(), [&, begun = clock::now()](result<bool> r) {
             sets.enter(r, begun);
             over ? static_cast<void>(--chains) : set_on();
         });
@@ -253,7 +253,7 @@ TEST_F(cluster_failover, whole_cluster_restarts_on_the_same_ports) {
     other.execute(set("k", "v"), asio::use_future).get();
     for (int i = 0; i < nodes().size(); ++i) nodes().node(i).kill9();
     // Nobody is there, and then somebody is: a command that began before waits for that.
-    auto patient = other.execute(set(keys[0], "patient"), asio::use_future);
+    auto patient = other.execute(set(keys[0], "patient").repeatable(), asio::use_future);
     nodes().heal();
     EXPECT_TRUE(patient.get());
     for (const std::size_t slot : {0U, 8000U, 16000U}) EXPECT_TRUE(client.execute(set(keys[slot], "w")));

@@ -152,7 +152,7 @@ TEST_F(cluster_scatter_failover, reading_from_all_shards_survives_a_killed_prima
 TEST_F(cluster_scatter_failover, setting_keys_of_all_slots_survives_a_killed_primary) {
     cluster waiting{settings};
     async_cluster started{settings};
-    traffic writes{waiting, started, across_slots(mset(pairs()))};
+    traffic writes{waiting, started, across_slots(mset(pairs())).repeatable()};
     writes.await_more(50);
     valkey_server& successor = nodes().replica(1);
     kill(nodes().primary(1));

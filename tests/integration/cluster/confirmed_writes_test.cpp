@@ -176,11 +176,11 @@ TEST_F(confirmed_writes, follow_ask_and_moved) {
     expect_unconfirmed(outdated.execute(batch).get<std::int64_t>(2));
 }
 
-TEST_F(confirmed_writes, are_repeated_after_a_lost_wait_only_if_that_is_safe) {
+TEST_F(confirmed_writes, are_repeated_after_a_lost_wait_only_if_they_are_repeatable) {
     settings.command_timeout = stretched(20s);
     async_cluster c{settings};
     home_replica.pause();
-    auto overwritten = c.try_execute(set("{" + key + "}", "1").confirmed_by(1), asio::use_future);
+    auto overwritten = c.try_execute(set("{" + key + "}", "1").repeatable().confirmed_by(1), asio::use_future);
     auto counted = c.try_execute(incr(key).confirmed_by(1), asio::use_future);
     wait_until_key_is("1");
     cut_clients(home);

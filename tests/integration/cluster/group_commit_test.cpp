@@ -276,7 +276,7 @@ TEST_F(group_commit, polls_for_a_blocking_write_if_the_user_may_not_run_info) {
 TEST_F(group_commit, does_not_repeat_a_set_after_a_later_write) {
     async_cluster c{settings};
     home_replica.pause();
-    auto first = c.try_execute(set(key, "first"), use_future);
+    auto first = c.try_execute(set(key, "first").repeatable(), use_future);
     c.execute(set(key, "second").confirmed_by(0), use_future).get();
     cut_clients(home);
     const auto lost = first.get();

@@ -33,7 +33,7 @@ struct guarantees : proxied_cluster_test {
     const std::uint16_t slot = key_slot("{t}");
 };
 
-TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
+TEST_F(guarantees, group_with_a_write_runs_once) {
     struct group {
         std::vector<command<value>> all;
         std::string key;
@@ -44,6 +44,7 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
         {{raw("GET", "{t}n"), raw("INCR", "{t}n")}, "{t}n", "1"},
         {{raw("SET", "{t}m", "draft"), raw("RENAME", "{t}m", "{t}final")}, "{t}m", std::nullopt},
         {{raw("SET", "{t}q", "1"), raw("EXPIRE", "{t}q", "0")}, "{t}q", std::nullopt},
+        {{raw("SET", "{t}q", "1"), raw("SET", "{t}q", "2"), raw("EXPIRE", "{t}q", "3600")}, "{t}q", "2"},
     };
     reply_losing_proxy network{proxy().port(), settings};
     cluster client{settings};
@@ -80,26 +81,68 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
     }
 }
 
-TEST_F(guarantees, group_that_is_safe_to_repeat_is_repeated) {
+TEST_F(guarantees, write_is_not_repeated_even_if_a_second_run_would_leave_the_same_data) {
+    reply_losing_proxy network{proxy().port(), settings};
+    cluster client{settings};
+    client.execute(set("{t}k", "v"));
+    for (const auto& write :
+         {raw("SET", "{t}k", "v"), raw("SETEX", "{t}k", 3600, "v"), raw("MSET", "{t}k", "v", "{t}j", "v"),
+          raw("EXPIRE", "{t}k", 86400), raw("SETRANGE", "{t}k", 0, "v"), raw("GETEX", "{t}k", "PERSIST"),
+          raw("HMSET", "{t}h", "f", "v")}) {
+        SCOPED_TRACE(write.encoded().name());
+        network.lose_next_reply();
+        const auto done = client.try_execute(write);
+        ASSERT_FALSE(done);
+        EXPECT_EQ(done.error(), errc::connection_lost) << done.error().message();
+        EXPECT_TRUE(done.error().may_have_run());
+        EXPECT_EQ(done.error().attempts(), 1);
+
+        const auto retries = client.statistics().retries;
+        network.lose_next_reply();
+        EXPECT_TRUE(client.try_execute(write.repeatable()));
+        EXPECT_EQ(client.statistics().retries, retries + 1);
+    }
+}
+
+TEST_F(guarantees, group_is_repeated_if_it_only_reads_or_its_caller_allows_it) {
     reply_losing_proxy network{proxy().port(), settings};
     cluster client{settings};
     client.execute(set("{t}k", "old"));
     network.lose_next_reply();
     pipeline p;
-    p.add(set("{t}k", "new"));
+    p.add(set("{t}k", "new").repeatable());
     const auto read = p.add(get("{t}k"));
     const auto done = client.execute(p);
     done.throw_first_error();
     EXPECT_EQ(done[read].value(), "new");
-    EXPECT_EQ(seen->losses().size(), 1U);
+    EXPECT_EQ(client.statistics().disconnects, 1U);
 
     network.lose_next_reply();
     transaction t;
-    t.add(set("{t}k", "1"));
+    const auto first = t.add(get("{t}k"));
+    t.add(ttl("{t}k"));
+    EXPECT_EQ(client.execute(t)[first].value(), "new");
+    EXPECT_EQ(client.statistics().disconnects, 2U);
+
+    network.lose_next_reply();
     t.add(set("{t}k", "2"));
     const auto last = t.add(get("{t}k"));
+    t.repeatable();
     EXPECT_EQ(client.execute(t)[last].value(), "2");
-    EXPECT_EQ(seen->losses().size(), 2U);
+    EXPECT_EQ(client.statistics().disconnects, 3U);
+}
+
+// As for an option of a newer server. This one refuses it, and only the primary of the key says so at once.
+TEST_F(guarantees, command_with_more_words_than_the_table_knows_keeps_its_key) {
+    cluster client{settings};
+    for (const int shard : {0, 1}) {
+        const std::string key = key_served_by(nodes(), nodes().node(shard), "key:");
+        const auto done = client.try_execute(raw("STRLEN", key, "NEWER"));
+        ASSERT_FALSE(done);
+        EXPECT_EQ(done.error(), errc::server_error) << done.error().message();
+        EXPECT_EQ(done.error().node(), client.node_for(key)->text());
+        EXPECT_EQ(done.error().attempts(), 1);
+    }
 }
 
 // Five commands are on their way to the old node, and five wait for room, when the slot gets a new one.
@@ -205,7 +248,7 @@ TEST(overtaken_command, is_not_retried_if_a_later_write_may_have_run) {
     cluster client{node.url()};
     pipeline p;
     const auto refused = p.add(set("{t}k", "1"));
-    const auto lost = p.add(set("{t}k", "2"));
+    const auto lost = p.add(set("{t}k", "2").repeatable());
     const auto done = client.execute(p);
     ASSERT_FALSE(done[refused]);
     EXPECT_EQ(done[refused].error().executed(), executed::no) << done[refused].error().message();
@@ -233,7 +276,7 @@ TEST_F(silent_connection, write_that_arrives_late_does_not_undo_a_later_one) {
     const auto id = id_of(client);
     ASSERT_TRUE(is_connected(id));
     proxy().forget_open(true, true);
-    client.execute(set("{t}k", "1"));
+    client.execute(set("{t}k", "1").repeatable());
     EXPECT_FALSE(is_connected(id)) << "its SET could still take effect";
     client.execute(set("{t}k", "2"));
     proxy().clear();
@@ -293,7 +336,7 @@ TEST_F(silent_connection, is_closed_by_the_server_although_its_answer_about_it_i
         };
     });
     way.forget_open(true, true);
-    client.execute(set("{t}k", "1"));
+    client.execute(set("{t}k", "1").repeatable());
     EXPECT_FALSE(is_connected(id)) << "its SET could still take effect";
     EXPECT_EQ(client.execute(get("{t}k")), "1");
 }
@@ -304,7 +347,7 @@ TEST_F(silent_connection, write_is_not_repeated_if_the_user_may_not_end_connecti
     client.execute(set("{t}k", "0"));
     home().admin().call({"ACL", "SETUSER", "default", "-client|kill"});
     proxy().forget_open(true, true);
-    const auto lost = client.try_execute(set("{t}k", "1"));
+    const auto lost = client.try_execute(set("{t}k", "1").repeatable());
     home().admin().call({"ACL", "SETUSER", "default", "+client|kill"});
     ASSERT_FALSE(lost);
     EXPECT_EQ(lost.error(), errc::connection_lost) << lost.error().message();

@@ -36,15 +36,15 @@ struct connection_fault : proxied_node_test {
     }
 };
 
-TEST_F(connection_fault, lost_reply_is_asked_for_again_where_that_is_safe) {
+TEST_F(connection_fault, lost_reply_is_asked_for_again_for_a_read_or_a_repeatable_write) {
     cluster client{settings};
     client.execute(set(key, "5"));
     proxy.cut_next_reply();
     EXPECT_EQ(client.execute(get(key)), "5");
     proxy.cut_next_reply();
-    EXPECT_TRUE(client.execute(set(key, "6")));
+    EXPECT_TRUE(client.execute(set(key, "6").repeatable()));
     EXPECT_EQ(client.execute(get(key)), "6");
-    EXPECT_EQ(seen->losses().size(), 2U);
+    EXPECT_EQ(client.statistics().disconnects, 2U);
     EXPECT_GE(client.statistics().retries, 2U);
 }
 
@@ -219,7 +219,7 @@ TEST_F(connection_fault, accepted_and_closed_at_once_is_tried_again) {
     client.execute(set(key, "1"));
     proxy.set([](toxics& now) { now.accept_then_close = true; });
     proxy.reset_all();
-    auto patient = std::async(std::launch::async, [&] { return client.execute(set(key, "2")); });
+    auto patient = std::async(std::launch::async, [&] { return client.execute(set(key, "2").repeatable()); });
     poll_until("some tries", [&] { return client.statistics().retries > 3; });
     proxy.clear();
     EXPECT_TRUE(patient.get());
@@ -270,8 +270,8 @@ TEST_F(connection_fault, connection_that_alone_is_silent_is_replaced_long_before
         const auto losses = seen->losses().size();
         proxy.forget_open(lost.up, lost.down);
         // A read is had by the next connection; of a command that counts nobody knows.
-        auto read = started.execute(get(key), asio::use_future);
         auto counted = started.try_execute(incr(key), asio::use_future);
+        auto read = started.execute(get(key), asio::use_future);
         EXPECT_EQ(waiting.execute(get(key)).value().substr(0, 1), lost.up ? "5" : "6");
         EXPECT_FALSE(read.get()->empty());
         const auto outcome = counted.get();

@@ -93,7 +93,7 @@ TEST(connection_hostile, those_behind_garbage_are_tried_again_if_that_is_safe) {
     std::optional<result<std::int64_t>> unsafe;
     client.execute(get("a"), [&](auto r) { wrong = std::move(r); });
     client.execute(get("a"), [&](auto r) { safe = std::move(r); });
-    client.execute(incr("a"), [&](auto r) { unsafe = std::move(r); });
+    client.execute(incr("n"), [&](auto r) { unsafe = std::move(r); });
     while (!wrong || !safe || !unsafe) loop.run_one();
     ASSERT_FALSE(*wrong);
     EXPECT_EQ(wrong->error(), errc::protocol_error);

@@ -83,7 +83,7 @@ TEST_P(asked, by_each_connection_that_is_made) {
     EXPECT_EQ(known, renamed(known, "ada"));
     server().admin()({"CLIENT", "KILL", "USER", "ada"});
     v.put("bob", "second");
-    waiting.execute(set("k", "w"));
+    waiting.execute(set("k", "w").repeatable());
     EXPECT_EQ(started.execute(get("k"), asio::use_future).get(), "w");
     EXPECT_EQ(v.asked(), 4);
     EXPECT_EQ(users(), renamed(users(), "bob"));

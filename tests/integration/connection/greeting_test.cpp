@@ -71,7 +71,7 @@ TEST(greeting, is_the_same_for_a_connection_that_takes_the_place_of_another) {
     settings.cache.enabled = true;
     client c{settings};
     const auto line = [&] {
-        c.execute(set("k", "v"));
+        c.execute(get("k"));
         const auto lines = clients_with(server(), " name=whole ");
         EXPECT_EQ(lines.size(), 1U);
         return lines.empty() ? std::string{} : lines[0];

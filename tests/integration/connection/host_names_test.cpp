@@ -184,8 +184,8 @@ TEST(names, are_looked_up_again_for_each_connection) {
         waiting.execute(set("waiting", "old"));
         EXPECT_EQ(next.admin()({"DBSIZE"}), "0") << "a connection that stands is kept";
         old.kill9();
-        waiting.execute(set("waiting", "next"));
-        started.execute(set("started", "next"), asio::use_future).get();
+        waiting.execute(set("waiting", "next").repeatable());
+        started.execute(set("started", "next").repeatable(), asio::use_future).get();
         EXPECT_EQ(next.admin()({"GET", "waiting"}), "next");
         EXPECT_EQ(next.admin()({"GET", "started"}), "next");
     });

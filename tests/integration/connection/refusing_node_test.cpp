@@ -98,7 +98,7 @@ TEST(refusing_service, without_enough_replicas_gets_one_write_at_a_time_and_late
     expect_writes_to_wait(client, node, [&] { accept_writes(node); });
 }
 
-TEST_F(refusing_node, that_refuses_writes_answers_reads_unless_they_follow_a_write_in_a_pipeline) {
+TEST_F(refusing_node, that_refuses_writes_answers_reads_unless_they_follow_a_write_for_their_key) {
     async_client client{settings};
     refuse_writes(node);
     started_calls writes;
@@ -109,7 +109,7 @@ TEST_F(refusing_node, that_refuses_writes_answers_reads_unless_they_follow_a_wri
     const auto length = both.add(llen("list"));
     auto later = client.execute(both, boost::asio::use_future);
 
-    EXPECT_EQ(execute(client, llen("list").within(stretched(5s))), 0);
+    EXPECT_EQ(execute(client, llen("other").within(stretched(5s))), 0);
     wait_for_probes(node, 2);
     EXPECT_EQ(calls_of(node, "llen"), 1);
     EXPECT_EQ(seen_of(client, node).state, node_state::refusing);  // a read does not show that writes work

@@ -6,11 +6,13 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <thread>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_future.hpp>
 
+#include "integration/fixtures/faults/idle_closes.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "testing/scripted/fake_server.hpp"
 
@@ -124,6 +126,38 @@ TEST_F(rested_connection, that_the_server_has_closed_for_resting_is_replaced) {
         EXPECT_EQ(client.execute(incr(key)), i);
     }
     admin({"CONFIG", "SET", "timeout", "0"});
+}
+
+TEST(idle_connections, cost_no_write_if_the_server_has_closed_them) {
+    valkey_server server;
+    server.wait();
+    expect_writes_after_idle_closes(server, config_to(server.port()));
+}
+
+TEST(idle_connections, for_confirmed_writes_cost_no_write_either) {
+    valkey_server primary;
+    valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(primary.port())}}};
+    primary.wait();
+    replica.wait();
+    poll_until("the replica's link", [&] { return replica.replication().is_linked; });
+    boost::asio::io_context loop;
+    config c = config_to(primary.port());
+    c.command_timeout = stretched(20s);
+    client waiting{c};
+    async_client started{loop, c};
+    for (int round = 0; round < 3; ++round) {
+        const auto write = incr("n").confirmed_by(1);
+        EXPECT_EQ(waiting.execute(write), 2 * round + 1);
+        bool has_ended = false;
+        started.execute(write, [&](const result<std::int64_t>& r) {
+            EXPECT_TRUE(r) << r.error().message();
+            has_ended = true;
+        });
+        while (!has_ended) loop.run_one();
+        primary.admin()({"CLIENT", "KILL", "TYPE", "NORMAL"});
+        std::this_thread::sleep_for(30ms);  // makes the connections count as idle
+    }
+    started.close();
 }
 
 // With exactly_once and an observer, the client asks the server for its settings when it handles the first reply.

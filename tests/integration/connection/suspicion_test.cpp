@@ -109,7 +109,7 @@ TEST_F(suspicion, that_proves_right_moves_everything_to_the_new_primary_and_neve
     victim.pause();
     // From here on whatever is acknowledged is the successor's: it must not be lost.
     stream counts{client, incr(counter), 3};
-    stream writes{client, set(text, "w"), 2};
+    stream writes{client, set(text, "w").repeatable(), 2};
     stream reads{client, get(text), 2};
     poll_until("the promotion", [&] { return successor.role() == "primary"; });
     const auto promoted = clock::now();

@@ -61,7 +61,8 @@ bool runs_at_most_once(const words& command, form how) {
     const bool blocks = entry.has(command_flags::blocking) && !command[0].starts_with("XREAD");
     const bool in_script = how == form::transaction && command[0] == "EVAL";
     const bool is_malformed = !entry.takes(command.size()) || (command[0] == "MSET" && command.size() % 2 == 0);
-    return blocks || in_script || command[0].starts_with("BITFIELD") || is_malformed;
+    const bool has_unknown_option = entry.arity > 0 && std::ssize(command) > entry.arity;
+    return blocks || in_script || command[0].starts_with("BITFIELD") || is_malformed || has_unknown_option;
 }
 
 // It words the refusal of a newer option differently in a script, deletes a key if its lifetime overflows, and reports

@@ -66,11 +66,11 @@ TEST_F(module_cluster, json_follows_its_slot) {
     EXPECT_EQ(c.try_execute(json_mget({"a", "b"})).error(), errc::cross_slot);
 }
 
-TEST_F(module_cluster, json_is_repeated_only_where_that_is_harmless) {
+TEST_F(module_cluster, json_is_repeated_only_if_it_reads) {
     VALKEYXX_NEEDS_COMMAND("JSON.SET");
     cluster c{fresh_url()};
     for (const char* name : {"JSON.SET", "JSON.NUMINCRBY", "JSON.GET"}) servers().lose_next_reply(name);
-    c.execute(json_set("a", 1));
+    EXPECT_TRUE(c.try_execute(json_set("a", 1)).error().may_have_run());
     EXPECT_TRUE(c.try_execute(json_numincrby("a", "$", 1)).error().may_have_run());
     EXPECT_EQ(c.execute(json_get<int>("a")), 2);
     EXPECT_EQ(servers().lost_replies(), 3);

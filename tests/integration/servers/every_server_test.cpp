@@ -142,13 +142,5 @@ TEST_P(every_server, refusal_of_something_newer_names_the_version) {
     expect_note(db.try_execute(raw("DELIFEQ", "k", "old")), "(DELIFEQ needs Valkey 9.0)");
 }
 
-TEST_P(every_server, write_with_an_unknown_option_is_not_repeated) {
-    settings = with_usual_timers(settings);
-    client db{settings};
-    db.execute(set("k", "old"));
-    proxy.cut_next_reply();
-    EXPECT_TRUE(db.try_execute(raw("SET", "k", "new", "IFNE", "new")).error().may_have_run());
-}
-
 }  // namespace
 }  // namespace valkeyxx::testing::every_server_test

@@ -91,7 +91,7 @@ TEST_P(scripted, closes_a_connection_and_counts_each_attempt) {
 
     server.expect(set("k", "v"), reply::close());
     server.expect(set("k", "v"), reply::ok());
-    EXPECT_TRUE(c.execute(set("k", "v")));
+    EXPECT_TRUE(c.execute(set("k", "v").repeatable()));
 
     server.expect(incr("k"), reply::close());
     server.expect(incr("k"), 2);

@@ -151,9 +151,9 @@ template <class Cluster>
 result<std::uint16_t> write(Cluster& c, const std::string& key) {
     result<bool> done = [&] {
         if constexpr (std::is_same_v<Cluster, cluster>) {
-            return c.try_execute(set(key, "x"));
+            return c.try_execute(set(key, "x").repeatable());
         } else {
-            return c.try_execute(set(key, "x"), asio::use_future).get();
+            return c.try_execute(set(key, "x").repeatable(), asio::use_future).get();
         }
     }();
     if (!done) return done.error();

@@ -18,6 +18,7 @@
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/clients/cancellation_world.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/idle_closes.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/tls/tls_world.hpp"
 #include "support/features.hpp"
@@ -65,6 +66,12 @@ TEST(tls, carries_values_of_any_size_and_long_pipelines) {
                   .execute(raw<std::string>("CLIENT", "INFO"))
                   .find("laddr=127.0.0.1:" + std::to_string(those().one.port)),
               std::string::npos);
+}
+
+TEST(tls, costs_no_write_if_the_server_has_closed_an_idle_connection) {
+    tls_server own{those().ca, those().here};
+    own.server.wait();
+    expect_writes_after_idle_closes(own.server, tls_config_to(own.port));
 }
 
 TEST(tls, carries_what_callbacks_and_several_threads_send) {
@@ -157,9 +164,9 @@ TEST(tls, serves_many_threads_whose_connections_are_killed) {
             const std::string key = "killed" + std::to_string(t);
             for (int i = 0; !over; ++i) {
                 const auto value = pattern(static_cast<std::size_t>(i % 50) * 300 + t);
-                waiting.execute(set(key, value));
+                waiting.execute(set(key, value).repeatable());
                 EXPECT_TRUE(started.execute(get(key), asio::use_future).get() == value);
-                started.execute(set(key + "a", value), asio::use_future).get();
+                started.execute(set(key + "a", value).repeatable(), asio::use_future).get();
                 EXPECT_TRUE(waiting.execute(get(key + "a")) == value);
                 ++rounds[t];
             }
@@ -211,6 +218,21 @@ TEST(tls, stays_whole_when_commands_are_given_up_before_they_are_sent) {
     EXPECT_GT(unsent, 100);
     EXPECT_GT(done, 0);
     EXPECT_EQ(hasty.statistics().disconnects, 0U) << "what was sent could not be understood";
+}
+
+// The client's socket takes the whole write, but that of the stopped server only its beginning.
+TEST(tls, sends_no_more_of_a_failed_write_once_the_client_is_closed) {
+    auto& server = those().one;
+    client other{tls_config_to(server.port)};
+    other.execute(set("late", "start"));
+    client c{tls_config_to(server.port)};
+    const auto id = c.execute(raw<std::int64_t>("CLIENT", "ID"));
+    server.server.pause();
+    EXPECT_FALSE(c.try_execute(set("late", pattern(1'000'000)).within(300ms)));
+    c.close();
+    server.server.resume();
+    poll_until("its end", [&] { return other.execute(raw<std::string>("CLIENT", "LIST", "ID", id)).empty(); });
+    EXPECT_TRUE(other.execute(get("late")) == "start");
 }
 
 TEST(tls, takes_back_a_command_that_is_cancelled_before_it_is_encrypted) {

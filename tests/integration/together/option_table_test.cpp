@@ -330,7 +330,7 @@ TEST(repeatable, of_a_transaction_is_refused_beside_exactly_once) {
     EXPECT_EQ(c.execute(get("contradicted")), std::nullopt);
 }
 
-TEST(repeatable, is_refused_beside_exactly_once_for_a_write_that_is_safe_to_repeat) {
+TEST(repeatable, of_a_command_is_refused_beside_exactly_once) {
     cluster c{servers().url(patient)};
     const auto write = set("contradicted", "1");
     for (const auto& both : {write.repeatable().exactly_once(), write.exactly_once().repeatable()})

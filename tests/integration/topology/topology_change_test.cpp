@@ -138,7 +138,7 @@ TEST_F(topology_change, whole_cluster_is_found_again_by_its_seeds) {
         EXPECT_TRUE(client.execute(set(keys[5], "v")));
         EXPECT_TRUE(other.execute(set(keys[6], "v"), asio::use_future).get());
         for (int i = 0; i < nodes().size(); ++i) nodes().node(i).kill9();
-        auto waiting = other.execute(set(keys[7], "v"), asio::use_future);
+        auto waiting = other.execute(set(keys[7], "v").repeatable(), asio::use_future);
         auto reading = other.execute(get(keys[8]), asio::use_future);
         nodes().heal();
         EXPECT_TRUE(waiting.get());

@@ -54,7 +54,7 @@ SCENARIO(limits, client_follows_sentinels_that_were_set_up_again_after_five_seco
     const simulation::node& next = servers.replica().node();
     for (const auto& each : servers.world().sentinels.all())
         each->believe({.primary = next.index(), .at = next.at, .epoch = 0});
-    EXPECT_EQ(call(c, set("k", "2").within(3s)).error(), errc::timed_out);
+    EXPECT_EQ(call(c, set("k", "2").repeatable().within(3s)).error(), errc::timed_out);
     EXPECT_EQ(ending_of(call(c, set("k", "2").within(4s))), "ok");
 }
 

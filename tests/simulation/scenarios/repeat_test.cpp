@@ -27,13 +27,13 @@ struct a_lost_pipeline {
     client c{servers.settings()};
 };
 
-// A second run of the first read would see the write.
-SCENARIO(a_lost_pipeline, repeats_the_read_after_its_last_write) {
+// A read that a replica may answer asks for no order.
+SCENARIO(a_lost_pipeline, repeats_the_reads_for_replicas_around_a_write) {
     pipeline all;
     all.add(get("k").at_most_stale(1s));
     all.add(incr("k").exactly_once());
     all.add(get("k").at_most_stale(1s));
-    EXPECT_EQ(endings_of(all), "connection_lost, may have run;ok;ok;");
+    EXPECT_EQ(endings_of(all), "ok;ok;ok;");
 }
 
 SCENARIO(a_lost_pipeline, repeats_a_read_before_a_script_that_only_reads) {
@@ -42,6 +42,49 @@ SCENARIO(a_lost_pipeline, repeats_a_read_before_a_script_that_only_reads) {
     all.add(get("k").at_most_stale(1s));
     all.add(get("k"));
     EXPECT_EQ(endings_of(all), "ok;ok;ok;");
+}
+
+struct a_lost_set {
+    a_lost_set() { call(c, set("order", "new")).value(); }
+
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings()};
+};
+
+SCENARIO(a_lost_set, does_not_undo_the_write_of_another_client) {
+    servers.primary().connections.lose_next_reply();
+    const auto opened = start(c, set("order", "open"));
+    pass_until("the first run", [&] { return servers.primary().value_of("order") == "open"; });
+    servers.primary().run({"SET", "order", "paid"});
+    EXPECT_EQ(ending_of(opened.get()), "connection_lost, may have run");
+    pass(1s);
+    EXPECT_EQ(servers.primary().value_of("order"), "paid");
+}
+
+SCENARIO_FOR(a_lost_set, whose_confirmation_is_lost_runs_again_only_if_it_is_repeatable, bool is_repeatable, false,
+             true) {
+    servers.replica().stall_replication();
+    const auto write = set("order", "open").confirmed_by(1);
+    const auto opened = start(c, is_repeatable ? write.repeatable() : write);
+    pass(100ms);
+    servers.primary().run({"SET", "order", "paid"});
+    servers.primary().connections.close();
+    pass(100ms);
+    servers.replica().resume_replication();
+    EXPECT_EQ(ending_of(opened.get()), is_repeatable ? "ok" : "connection_lost, has run");
+    EXPECT_EQ(servers.primary().value_of("order"), is_repeatable ? "open" : "paid");
+}
+
+// The second run changes nothing, so WAIT does not wait for the first one.
+SCENARIO(a_lost_set, with_a_condition_is_not_confirmed_by_its_second_run) {
+    servers.replica().stall_replication();
+    const auto opened = start(c, raw("SET", "other", "open", "NX").confirmed_by(1).repeatable());
+    pass(100ms);
+    servers.primary().connections.close();
+    pass(1s);
+    EXPECT_FALSE(opened.has_ended());
+    servers.replica().resume_replication();
+    EXPECT_EQ(ending_of(opened.get()), "ok");
 }
 
 struct lost_calls {};
@@ -101,8 +144,8 @@ struct closed_connections {
 // One such connection is enough for the large write. The small one is repeated on the shared connection.
 SCENARIO(closed_connections, let_a_large_write_wait_for_the_reply_to_an_earlier_one) {
     servers.primary().pause_writes(1s);
-    const auto small = start(c, set("k", "1"));
-    const auto large = start(c, set("k", std::string(std::size_t{1} << 20U, 'x')));
+    const auto small = start(c, set("k", "1").repeatable());
+    const auto large = start(c, set("k", std::string(std::size_t{1} << 20U, 'x')).repeatable());
     close_connection();
     EXPECT_EQ(ending_of(small.get()), "ok");
     EXPECT_EQ(ending_of(large.get()), "ok");
@@ -114,11 +157,11 @@ SCENARIO(closed_connections, let_no_write_pass_a_call_that_waits_for_an_exclusiv
     async_client narrow{servers.settings("max_exclusive_connections=1")};
     call(narrow, get("k")).value();
     servers.primary().pause_writes(1s);
-    const auto other = start(narrow, set("other", "1"));
-    const auto first = start(narrow, set("k", "1"));
+    const auto other = start(narrow, set("other", "1").repeatable());
+    const auto first = start(narrow, set("k", "1").repeatable());
     close_connection();
     close_connection();
-    const auto second = start(narrow, set("k", "2"));
+    const auto second = start(narrow, set("k", "2").repeatable());
     for (const auto* write : {&other, &first, &second}) EXPECT_EQ(ending_of(write->get()), "ok");
     EXPECT_EQ(servers.primary().value_of("k"), "2");
 }
@@ -299,7 +342,7 @@ SCENARIO(a_refused_repeat, does_not_run_after_a_write_that_follows_one_that_has_
     EXPECT_EQ(only.value_of("k"), "0ad");
 }
 
-SCENARIO_FOR(a_refused_repeat, agrees_with_a_read_before_a_write_that_has_timed_out, bool has_run, false, true) {
+SCENARIO_FOR(a_refused_repeat, fails_a_read_between_it_and_a_write_that_has_timed_out, bool has_run, false, true) {
     const auto scripts = only.node().scripts;
     const auto repeated = start_repeat(has_run);
     only.node().scripts = scripts;  // as by another client
@@ -307,7 +350,7 @@ SCENARIO_FOR(a_refused_repeat, agrees_with_a_read_before_a_write_that_has_timed_
     const auto given_up = start(c, append("k", "c").within(100ms));
     release_replies();
     EXPECT_EQ(ending_of(repeated.get()), has_run ? "ok" : "server_error, may have run");
-    EXPECT_EQ(read.get().value(), has_run ? "0ab" : "0a");
+    EXPECT_EQ(ending_of(read.get()), "connection_lost, may have run");  // the first attempt may have run after it
     EXPECT_EQ(ending_of(given_up.get()), "timed_out, may have run");
     EXPECT_EQ(only.value_of("k"), has_run ? "0abc" : "0a");
 }
@@ -399,15 +442,15 @@ SCENARIO(a_restarted_machine, fails_a_later_watch_of_a_session) {
     EXPECT_EQ(ending_of(own.try_execute(get("k"))), "connection_lost, not run");
 }
 
-SCENARIO(a_reading_transaction, runs_once_behind_a_lost_script) {
+SCENARIO(a_reading_transaction, runs_again_behind_a_lost_script) {
     async_client c{servers.settings()};
     call(c, incr("k").exactly_once()).value();
     call(c, get("k")).value();
     servers.primary().node().scripts.clear();
     const auto counted = start(c, incr("k").exactly_once());
     EXPECT_EQ(ending_of(call(c, reads)), "ok");
-    EXPECT_EQ(ending_of(counted.get()), "server_error, not run");
-    EXPECT_EQ(servers.primary().count_of("EXEC"), 1);
+    EXPECT_EQ(counted.get().value(), 2);
+    EXPECT_EQ(servers.primary().count_of("EXEC"), 2);
 }
 
 struct a_read_from_a_replica {};

@@ -194,7 +194,7 @@ SCENARIO(sentinel_outdated, replaced_primary_is_no_longer_asked_to_close_a_lost_
     async_client c{servers.settings("command_timeout=60s")};
     call(c, incr("k")).value();
     old.connections.drop_packets();
-    const auto written = start(c, set("k", "2"));
+    const auto written = start(c, set("k", "2").repeatable());
     pass(100ms);
     old.node().trouble[static_cast<std::size_t>(simulation::fault::script_runs)] = 100;
     pass(10s);

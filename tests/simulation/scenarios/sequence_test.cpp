@@ -28,7 +28,7 @@ SCENARIO(sequences, repeat_a_backlog_for_one_key_in_few_round_trips_after_two_cl
     servers.primary().pause_writes(1s);
     std::vector<pending<result<bool>>> open;
     open.reserve(1000);
-    for (int i = 0; i < 1000; ++i) open.push_back(start(c, set("k", std::to_string(i))));
+    for (int i = 0; i < 1000; ++i) open.push_back(start(c, set("k", std::to_string(i)).repeatable()));
     for (int i = 0; i < 2; ++i) {
         pass(200ms);
         servers.primary().connections.close();

@@ -134,7 +134,7 @@ SCENARIO(silence, of_a_dead_connection_lets_no_later_call_pass_a_write_for_its_k
     node.set_round_trip(20ms);
     call(c, set("order", "new")).value();
     node.connections.drop_packets();
-    const auto first = start(c, set("order", "created"));
+    const auto first = start(c, set("order", "created").repeatable());
     pass_until("the end of the connection", [&] { return c.statistics().retries != 0; });
     const auto second = start(c, set("order", "paid"));
     const auto found = start(c, get("order"));
@@ -169,11 +169,9 @@ SCENARIO(silence, of_a_dead_connection_lets_reads_after_a_timed_out_write_with_a
     pass(10ms);
     node.connections.drop_packets();
     pipeline all;
-    const auto before = all.add(get("n").at_most_stale(1s));
     all.add(incr("n").within(100ms));
     const auto after = all.add(get("n").at_most_stale(1s));
     const auto replies = call(c, all);
-    EXPECT_EQ(ending_of(replies[before]), "connection_lost, may have run");
     EXPECT_EQ(ending_of(replies[after]), "ok");
 }
 

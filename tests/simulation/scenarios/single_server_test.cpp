@@ -83,7 +83,7 @@ SCENARIO_FOR(another_address, lets_no_failed_write_run_after_a_later_one, int wi
     follow_redirect(c);
     successor.connections.hold_packets();
     EXPECT_NE(ending_of(call(c, append("k", "old").within(within_ms * 1ms))), "ok");
-    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    EXPECT_EQ(ending_of(call(c, set("k", "new").repeatable())), "ok");
     EXPECT_TRUE(uses_url(c));
     EXPECT_EQ(value_after_arrival(), "new");
 }
@@ -94,7 +94,7 @@ SCENARIO(another_address, lets_no_failed_write_run_after_that_of_a_session_at_th
     follow_redirect(c);
     successor.connections.hold_packets();
     EXPECT_NE(ending_of(call(c, append("k", "old").within(100ms))), "ok");
-    const auto behind = start(c, set("other", "1"));
+    const auto behind = start(c, set("other", "1").repeatable());
     const auto lost = c.statistics().retries;
     pass_until("the end of the connection", [&] { return c.statistics().retries != lost; });
     async_session own = c.new_session();
@@ -324,17 +324,19 @@ SCENARIO(single_server, answers_no_read_of_a_pipeline_whose_write_has_reached_it
     EXPECT_EQ(results.get()[read].value(), "2");
 }
 
-SCENARIO(single_server, lets_only_plain_reads_pass_a_write_that_waits_for_its_successor) {
+SCENARIO(single_server, lets_only_reads_of_other_keys_pass_a_write_that_waits_for_its_successor) {
     hide_addresses();
     async_client c{settings()};
     call(c, set("k", "1")).value();
     fail_over();
     const auto write = start(c, set("k", "2"));
-    EXPECT_EQ(call(c, get("k")).value(), "1");
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
+    const auto plain = start(c, get("k"));
     const auto fresh = start(c, get("k").read(read_from::primary));
     pass(100ms);
     lead_url_to(successor);
     EXPECT_EQ(ending_of(write.get()), "ok");
+    EXPECT_EQ(plain.get().value(), "2");
     EXPECT_EQ(fresh.get().value(), "2");
 }
 

@@ -145,7 +145,7 @@ SCENARIO(suspicion, ends_what_was_in_flight_when_the_node_is_replaced_and_not_at
     for (int i = 0; i < 100; ++i) {
         counts.push_back(start(c, incr("{b}count")));
         reads.push_back(start(c, get("b")));
-        writes.push_back(start(c, set("b", "w")));
+        writes.push_back(start(c, set("{b}text", "w").repeatable()));
     }
     pass(1s);
     successor.take_over();
