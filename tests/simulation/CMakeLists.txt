@@ -88,6 +88,9 @@ set(fast $<OR:$<CONFIG:Release>,$<BOOL:${VALKEYXX_ONLY_FOR_TESTS}>>)
 add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:${fast},6000,300>)
 add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:${fast},1200,100>)
 set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
+add_test(NAME simulation.failed_shares
+  COMMAND valkeyxx_simulation --shares ${CMAKE_CURRENT_SOURCE_DIR}/laws/failed_shares.txt --runs 60)
+set_tests_properties(simulation.failed_shares PROPERTIES LABELS simulation TIMEOUT 600 COST 60 DISABLED $<NOT:${fast}>)
 # Only a connection that is held up delivers writes long after they have failed.
 add_test(NAME simulation.late_writes
   COMMAND valkeyxx_simulation --laws --profile hold_up --runs $<IF:${fast},300,35>)

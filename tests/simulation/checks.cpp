@@ -21,7 +21,7 @@ std::string wrong_value(const world& w, std::size_t key, std::string_view value)
         const command_number n = number_in(word);
         if (!w.commands.known(n)) return false;
         const record& r = w.commands.of(n);
-        return r.what == what && r.has_key(key) && r.executions != 0;
+        return r.what == what && r.has_key(key) && !r.runs.empty();
     };
     if (value.empty()) return {};
     switch (w.keys.keys()[key].holds) {
@@ -51,7 +51,7 @@ std::string wrong_number(const record& r, command_number n, reply_view reply) {
     const auto value = reply.as_integer();
     if (!value) return "not an integer";
     if (*value / reply_unit != n) return "the reply of another command";
-    if (r.executions == 1 && *value % reply_unit != r.result) return "not the result it had";
+    if (r.runs.size() == 1 && *value % reply_unit != r.result) return "not the result it had";
     return {};
 }
 
@@ -107,13 +107,48 @@ bool is_planned(const world& w, fault kind) {
     return std::ranges::any_of(w.settings.faults, [kind](const auto& f) { return f.kind == kind; });
 }
 
-bool is_overtaken(const error& why) {
-    return why.text().find("a later command of its caller may have run") != std::string::npos;
+// Whether the client keeps the order of these two. At a single server, DBSIZE reads all keys, and a command of a
+// pipeline with several keys keeps its order with all slots.
+bool are_tied(const world& w, const record& a, const record& b) {
+    const bool is_one_pipeline = a.pipeline != 0 && a.pipeline == b.pipeline;
+    const auto reaches_all = [is_one_pipeline](const record& r) {
+        return r.what == operation::dbsize || (is_one_pipeline && !r.more_keys.empty());
+    };
+    if (w.settings.single && (reaches_all(a) || reaches_all(b))) return true;
+    const auto is_in_slots_of_a = [&](std::size_t key) {
+        const auto is_beside = [&](std::size_t k) { return w.keys.keys()[k].slot == w.keys.keys()[key].slot; };
+        return is_beside(a.key) || std::ranges::any_of(a.more_keys, is_beside);
+    };
+    return is_in_slots_of_a(b.key) || std::ranges::any_of(b.more_keys, is_in_slots_of_a);
 }
 
-// A separate call that the server has found out of order. check_history() looks for the write that has passed it.
-bool is_overtaken_out_of_order(const record& r) {
-    return r.pipeline == 0 && r.failure && r.failure->server_code() == "ONCEORDER" && is_overtaken(*r.failure);
+// Whether a write that has started after the call may have run, so that the call cannot be sent again. A read between
+// them can tie them together.
+bool has_later_write(const world& w, command_number n) {
+    const record& r = w.commands.of(n);
+    std::vector<const record*> tied;
+    // The commands of a pipeline may share a record, and then fail together.
+    for (const record& other : w.commands.all()) {
+        if (&other == &r || (r.recorded && r.pipeline != 0 && other.pipeline == r.pipeline)) tied.push_back(&other);
+    }
+    for (auto later = w.commands.all().begin() + n; later != w.commands.all().end(); ++later) {
+        if (std::ranges::none_of(tied, [&](const record* call) { return are_tied(w, *call, *later); })) continue;
+        // The client takes an error that it does not retry for the result of a run.
+        const bool may_have_run = !later->failure || later->failure->executed() != executed::no;
+        if ((changes_its_key(later->what) || later->transaction != 0) && may_have_run) return true;
+        // A read that has got such an error does not run again.
+        if (!later->refusal.empty()) return true;
+        tied.push_back(&*later);
+    }
+    return false;
+}
+
+// The error is the reason of the last attempt, its own or that of a call which it has waited for.
+bool may_end_with_refusal(const world& w, command_number n, const error& why) {
+    const config& c = w.settings.client;
+    if (c.when_down == down_policy::fail && w.commands.was_said(why.text(), scheduler::start)) return true;
+    return w.commands.was_said(why.text(), w.commands.of(n).submitted - c.command_timeout) &&
+           (c.max_retries < 1000 || has_later_write(w, n));
 }
 
 void completed(world& w, command_number n) {
@@ -138,7 +173,7 @@ void check_reply(world& w, command_number n, reply_view reply) {
     r.reply = shown(reply);
     completed(w, n);
     w.log([&] { return "done: " + w.commands.describe(n); });
-    if (r.executions == 0) w.judgement.fail("a reply to what was never executed: " + w.commands.describe(n));
+    if (r.runs.empty()) w.judgement.fail("a reply to what was never executed: " + w.commands.describe(n));
     if (const std::string wrong = wrong_reply(w, n, reply); !wrong.empty()) {
         w.judgement.fail("a wrong reply (" + wrong + "): " + w.commands.describe(n));
     }
@@ -175,18 +210,12 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
         case errc::client_closed:
             expected = closed;
             break;
-        case errc::server_error:  // the last of many; or later ones of its pipeline have run, and it must not any more
-            expected = rejected || w.settings.client.max_retries < 1000 ||
-                       why.text().find("config::when_down is fail") != std::string::npos ||
-                       ((r.pipeline != 0 || why.server_code() == "NOSCRIPT") && is_overtaken(why)) ||
-                       is_overtaken_out_of_order(r);
-            break;
+        case errc::server_error:
         case errc::access_denied:
-            // The reason of the last of many attempts.
-            expected = rejected || w.settings.client.max_retries < 1000;
+            expected = rejected || may_end_with_refusal(w, n, why);
             break;
         case errc::authentication_failed:
-            expected = rejected || is_planned(w, fault::locked_out) || w.settings.client.max_retries < 1000;
+            expected = rejected || is_planned(w, fault::locked_out);
             break;
         default:
             break;
@@ -194,12 +223,13 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
     if (!expected) w.judgement.fail("an error that nothing explains: " + w.commands.describe(n));
     if (why.executed() == executed::yes && !rejected)
         w.judgement.fail("an error of a command that ran: " + w.commands.describe(n));
-    if (why.executed() == executed::no && r.executions != 0 && !r.only_read()) {
+    if (why.executed() == executed::no && !r.runs.empty() && !r.only_read()) {
         w.judgement.fail("said not to have run, but it has: " + w.commands.describe(n));
     }
     const bool gave_up = why == errc::connection_lost && r.done < r.deadline;
-    if (r.exactly_once && gave_up && w.settings.client.max_retries >= 1000 &&
-        why.text().find("the server closed the connection each time") == std::string::npos) {
+    // After three lost connections, the client may take a command for their cause.
+    if (r.exactly_once && gave_up && w.settings.client.max_retries >= 1000 && r.disconnects < 3 &&
+        !has_later_write(w, n)) {
         w.judgement.fail("ends with its connection, though it could be sent again: " + w.commands.describe(n));
     }
     if (r.probe) w.judgement.fail("fails although all is well again: " + w.commands.describe(n));
@@ -221,37 +251,6 @@ double most_waits(const plan& p, duration time) {
     return std::min(shortest, grown) + maps;
 }
 
-// Whether a write for a key of the call has started after it and before its end, and may have run first. With a record
-// and a key in common, that takes an error that says so.
-bool has_later_write(const world& w, command_number n) {
-    const history& commands = w.commands;
-    const record& r = commands.of(n);
-    const auto is_key_of_call = [&](std::size_t key) {
-        if (r.transaction == 0) return r.has_key(key);
-        return std::ranges::any_of(
-            commands.all(), [&](const record& part) { return part.transaction == r.transaction && part.has_key(key); });
-    };
-    // A later read of several keys cannot run again after a write for any of them. DBSIZE reads all keys.
-    const auto is_tied_to_call = [&](std::size_t key) {
-        return is_key_of_call(key) ||
-               std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& read) {
-                   if (read.submitted > r.done) return false;
-                   if (read.what == operation::dbsize) return w.settings.single;
-                   return read.what == operation::mget && read.has_key(key) &&
-                          (is_key_of_call(read.key) || std::ranges::any_of(read.more_keys, is_key_of_call));
-               });
-    };
-    return std::any_of(commands.all().begin() + n, commands.all().end(), [&](const record& later) {
-        const bool writes = changes_its_key(later.what) || later.transaction != 0;
-        const bool is_held_back =
-            later.recorded && (is_key_of_call(later.key) || std::ranges::any_of(later.more_keys, is_key_of_call));
-        // The client takes an error that it does not retry for the result of a run.
-        const bool may_have_run = later.failure ? later.failure->executed() != executed::no : !is_held_back;
-        return writes && may_have_run && later.submitted <= r.done &&
-               (is_tied_to_call(later.key) || std::ranges::any_of(later.more_keys, is_tied_to_call));
-    });
-}
-
 }  // namespace
 
 void check_history(world& w, const stats& s) {
@@ -269,12 +268,9 @@ void check_history(world& w, const stats& s) {
         }
         const auto fail = [&](const std::string& what) { w.judgement.fail(what + ": " + w.commands.describe(n)); };
         if (r.completions != 1) fail("a command was not completed");
-        const bool lacks_rights = r.failure && *r.failure == errc::access_denied && is_overtaken(*r.failure);
-        if ((is_overtaken_out_of_order(r) || lacks_rights) && !has_later_write(w, n))
-            fail("no later write has overtaken it");
         // A command starts again after a broken connection, and when a new map drops the node whose connection it waits
         // for. The servers cannot see that.
-        if (r.most_redirects > redirects * (1 + s.refreshes) && s.disconnects == 0) {
+        if (r.most_redirects > redirects * (1 + s.refreshes + r.disconnects)) {
             fail("too many redirects were followed");
         }
         const double parts = r.what == operation::ping || r.what == operation::dbsize
@@ -283,10 +279,9 @@ void check_history(world& w, const stats& s) {
         const double waits = most_waits(w.settings, r.done - r.submitted);
         const auto sends = static_cast<double>(r.arrivals.size());
         if (r.transaction != 0 && sends <= parts * (1 + waits) * (1 + redirects_at_once)) continue;  // another one's
-        // What was sent on left again without a wait. A read of a pipeline runs again as often as an earlier command of
-        // its caller has to wait.
-        const std::uint32_t for_its_reply = r.failure ? 0 : 1;
-        const double repeats = r.pipeline != 0 && r.executions > for_its_reply ? r.executions - for_its_reply : 0;
+        // What was sent on left again without a wait. A command runs again as often as an earlier one has to wait.
+        const std::size_t for_its_reply = r.failure ? 0 : 1;
+        const auto repeats = static_cast<double>(std::max(r.runs.size(), for_its_reply) - for_its_reply);
         const double tries = sends - r.all_redirects - repeats;
         // A read that one replica cannot answer goes to the next one at once.
         const bool by_replicas = !changes_its_key(r.what) && w.settings.replicas_may_answer();
@@ -295,7 +290,8 @@ void check_history(world& w, const stats& s) {
         if (tries > tries_at_most)
             fail("tried too often, at most " + std::to_string(tries_at_most) + " times are allowed");
         if (sends > parts * (1 + waits) * (1 + redirects_at_once)) fail("sent too often");
-        if (r.most_redirects > redirects_at_once + 1 + waits && s.disconnects == 0) fail("redirects followed too fast");
+        if (r.most_redirects > (redirects_at_once + 1) * static_cast<double>(1 + r.disconnects) + waits)
+            fail("redirects followed too fast");
     }
     if (moved > s.moved || ask > s.ask) {
         w.judgement.fail("the client has waited before it followed a redirect, or has not counted it");
@@ -314,10 +310,10 @@ void check_data(world& w) {
         }
         tokens[k] = ";" + value;
     }
-    if (w.nodes.data_was_lost()) return;
     for (command_number n = 1; n <= w.commands.all().size(); ++n) {
         const record& r = w.commands.of(n);
         if (r.what != operation::append || r.failure || r.completions == 0) continue;
+        if (w.nodes.data_was_lost(w.keys.chunk_with(r.key))) continue;
         if (tokens[r.key].find(";#" + std::to_string(n) + ";") == std::string::npos) {
             w.judgement.fail("acknowledged, and gone: " + w.commands.describe(n));
         }

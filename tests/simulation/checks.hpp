@@ -15,12 +15,9 @@ void check_reply(world& w, command_number n, reply_view reply);
 void check_error(world& w, command_number n, const error& why, bool closed);
 /// At the end, when nothing is under way any more: numbers of redirects and of sends, completions.
 void check_history(world& w, const stats& s);
-/// Commands of one pipeline for one key, and of one caller who waits for each, have taken effect in their order.
+/// For each key, the calls have taken effect in the order of their start.
 /// @param prompt  nothing has held up bytes for longer than the network's ordinary delay
 void check_order(world& w, bool prompt);
-/// What a caller was told can be explained by one run of each of his commands for a key, in the order in which he sent
-/// them: those of a pipeline, and each that he sent once he knew of the one before.
-void check_explanation(world& w);
 /// Which commands have left an effect in the data that the cluster has in the end.
 void note_effects(world& w);
 /// Each command that must not run twice has left at most one; with a reply exactly one, and it is the reply of that

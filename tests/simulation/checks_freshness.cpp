@@ -87,7 +87,6 @@ class read_judge {
         }
     }
 
-    // As in check_explanation(), which says when a pipeline keeps its order.
     [[nodiscard]] bool precedes_in_pipeline(const record& r) const {
         return r.pipeline != 0 && r.pipeline == read_.pipeline && !r.several_slots && !read_.several_slots &&
                world_.settings.client.repeat != repeat_policy::at_least_once;
@@ -96,7 +95,7 @@ class read_judge {
     // `since`: a sample that the client takes from this time on can make it trust a replica.
     [[nodiscard]] miss classify(std::uint64_t number, time_point since) const {
         if (at(number).when > sight_.when) return miss::broken;
-        if (world_.nodes.data_was_lost()) {
+        if (world_.nodes.data_was_lost(world_.keys.chunk_with(sight_.key))) {
             if (!holds(sight_.at_owner, number)) return miss::lost;
             if (!sight_.by_replica) return miss::deposed;
             for (const freshness::sample& s : world_.reads.samples()) {

@@ -17,11 +17,6 @@ void note_effects(world& w) {
             r.effect = execution;
         }
     }
-    for (command_number n = 1; n <= w.commands.all().size(); ++n) {
-        record& r = w.commands.of(n);
-        // Of several runs only this one counts.
-        if (r.recorded && changes_its_key(r.what)) r.first_counted = r.last_counted = r.effect;
-    }
 }
 
 void check_effects(world& w) {
@@ -33,12 +28,13 @@ void check_effects(world& w) {
             fail("the data has " + std::to_string(r.effects) + " effects of one command");
         }
         if (r.failure || r.completions == 0) continue;
-        if (r.effects == 0 && !w.nodes.data_was_lost()) fail("acknowledged, and without an effect");
+        const bool was_lost = w.nodes.data_was_lost(w.keys.chunk_with(r.key));
+        if (r.effects == 0 && !was_lost) fail("acknowledged, and without an effect");
         if (r.effects != 1 || r.several_slots) continue;
         std::int64_t told = 0;
         std::from_chars(r.reply.data(), r.reply.data() + r.reply.size(), told);
         // A copy of it on another connection may run at the new primary, to which the acknowledged run was lost.
-        const bool ran_again = r.executions > 1 && w.nodes.data_was_lost();
+        const bool ran_again = r.runs.size() > 1 && was_lost;
         if (told % reply_unit != w.commands.run(r.effect).result && !ran_again) {
             fail("the reply is not that of the run that counts");
         }

@@ -12,7 +12,7 @@ void check_takeovers(world& w) {
         time_point first = time_point::max();
         for (const record& r : w.commands.all()) {
             for (const arrival& a : r.arrivals) {
-                if (a.node == t.by && a.how == fate::ran && a.when >= t.when) first = std::min(first, a.when);
+                if (a.node == t.by && a.is_accepted && a.when >= t.when) first = std::min(first, a.when);
             }
         }
         const auto ms = [](duration d) { return std::chrono::duration<double, std::milli>(d).count(); };

@@ -45,7 +45,6 @@ class driven_client::call {
         for (std::size_t i = 0; i < size_; ++i) of_.world_.commands.of(number_of(i)).cancelled = true;
         give_up();
     }
-    [[nodiscard]] virtual bool waits_for_retry() const noexcept { return false; }
 
   protected:
     virtual void give_up() = 0;
@@ -57,6 +56,8 @@ class driven_client::call {
     }
     void count_failure() const noexcept { ++of_.failures_; }
     void has_result() const noexcept {
+        for (std::size_t i = 0; i < size_; ++i)
+            of_.world_.commands.of(number_of(i)).disconnects = engine().counters().disconnects - disconnects_before_;
         of_.open_.erase(first_);
         --of_.expected_.least;
         of_.expected_.most -= most_counted_;
@@ -78,6 +79,7 @@ class driven_client::call {
     std::size_t size_;
     std::size_t most_counted_ = 0;
     call_options how_;
+    std::uint64_t disconnects_before_ = engine().counters().disconnects;
 };
 
 class driven_client::command_call final : public call, private detail::receiver {
@@ -109,9 +111,6 @@ class driven_client::command_call final : public call, private detail::receiver 
             e.called(e.times().now_for(usual));
             e.submit(*request_);
         }
-    }
-    [[nodiscard]] bool waits_for_retry() const noexcept override {
-        return request_->is_held_by(engine().order().retries());
     }
 
   private:
@@ -256,11 +255,6 @@ void driven_client::cancel(command_number first) {
     found->second->cancel();
     if (open_.contains(first)) world_.judgement.fail("a cancelled call goes on: " + world_.commands.describe(first));
     engine_->flush_soon();
-}
-
-bool driven_client::waits_for_retry(command_number n) const {
-    const auto found = open_.find(n);
-    return found != open_.end() && found->second->waits_for_retry();
 }
 
 void driven_client::show_map_to(moves& told) const {

@@ -42,8 +42,6 @@ class driven_client {
     void start(command_number first, transaction commands, call_options how);
     /// Does nothing if the call has its result.
     void cancel(command_number first);
-    /// Whether this single command waits for a retry, or behind one that does.
-    [[nodiscard]] bool waits_for_retry(command_number n) const;
     /// Of single commands, so far.
     [[nodiscard]] std::size_t failures() const noexcept { return failures_; }
 

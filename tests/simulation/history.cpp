@@ -32,14 +32,14 @@ std::string history::describe(command_number n) const {
         text += ", reply '" + r.reply.substr(0, 60) + "'";
     }
     return text + ", arrived " + std::to_string(r.arrivals.size()) + " times, executed " +
-           std::to_string(r.executions) + " times";
+           std::to_string(r.runs.size()) + " times";
 }
 
 void history::arrived(command_number n, int node, bool recorded) {
     if (!known(n)) return;
     record& r = of(n);
     r.recorded = recorded;
-    r.arrivals.push_back({.when = scheduler::now(), .node = node, .order = ++arrivals_});
+    r.arrivals.push_back({.when = scheduler::now(), .node = node});
     if (r.redirects != 0 && r.sent_on_to == node) ++(r.asked ? r.followed_ask : r.followed_moved);
     // It could not go where it was sent, and begins again.
     if (r.sent_on_to != node) r.redirects = 0;
@@ -60,7 +60,7 @@ void history::redirected(command_number n, int to_node, bool ask) {
     record& r = of(n);
     r.sent_on_to = to_node;
     r.asked = ask;
-    r.arrivals.back().how = fate::sent_on;
+    r.arrivals.back().is_accepted = false;
     r.most_redirects = std::max(r.most_redirects, ++r.redirects);
     ++r.all_redirects;
 }
@@ -68,6 +68,15 @@ void history::redirected(command_number n, int to_node, bool ask) {
 bool history::was_told(command_number n, const std::string& why) const {
     const record& r = of(n);
     return r.refusal == why || r.own_error == why || (r.transaction != 0 && told_to_nobody_.contains(why));
+}
+
+void history::note_error(std::string_view text) {
+    last_errors_.insert_or_assign(std::string{text.substr(0, text.find(' '))}, scheduler::now());
+}
+
+bool history::was_said(std::string_view text, time_point since) const {
+    const auto last = last_errors_.find(text.substr(0, text.find(' ')));
+    return last != last_errors_.end() && last->second >= since;
 }
 
 std::shared_ptr<void> history::run_together(const std::vector<command_number>& all) {
@@ -88,7 +97,7 @@ std::shared_ptr<void> history::run_together(const std::vector<command_number>& a
 void history::told(command_number n, const std::string& why) {
     if (!known(n)) return;
     of(n).refusal = why;
-    of(n).arrivals.back().how = fate::rejected;
+    of(n).arrivals.back().is_accepted = false;
     of(n).own_error = why;
 }
 
@@ -97,7 +106,7 @@ void history::asked_for_more(command_number n) {
     record& r = of(n);
     r.redirects = 0;
     ++r.all_redirects;
-    r.arrivals.back().how = fate::sent_on;
+    r.arrivals.back().is_accepted = false;
 }
 
 void history::refused(command_number n, const std::string& why) {
@@ -105,36 +114,29 @@ void history::refused(command_number n, const std::string& why) {
         told_to_nobody_.insert(why);
         return;
     }
+    note_error(why);
     record& r = of(n);
     r.redirects = 0;
     r.asked = false;  // the next attempt begins again, perhaps at the same node
     // A client follows it like any other, and finds nobody.
     const bool dead_end = why.starts_with("MOVED ");
     if (dead_end) ++r.all_redirects;
-    r.arrivals.back().how = why.starts_with("TRYAGAIN ") ? fate::try_again
-                            : dead_end                   ? fate::sent_on
-                            : passes(why)                ? fate::refused
-                                                         : fate::rejected;
-    if (r.arrivals.back().how == fate::rejected) r.refusal = why;
+    r.arrivals.back().is_accepted = false;
+    if (!dead_end && !why.starts_with("TRYAGAIN ") && !passes(why)) r.refusal = why;
 }
 
-std::uint64_t history::executed(command_number n, std::int64_t result, bool counts) {
+std::uint64_t history::executed(command_number n, std::int64_t result, key_run how) {
     if (!known(n)) return 0;
     record& r = of(n);
     executions_.push_back({n, result});
     const std::uint64_t number = executions_.size();
-    if (++r.executions == 1) {
-        r.first_execution = number;
-        r.first_executed = r.arrivals.back();
-    }
-    if (counts) {
-        if (r.first_counted == 0) r.first_counted = number;
-        r.last_counted = number;
-    }
+    how.turn = number;
+    how.recorded = r.recorded;
+    r.runs.push_back(how);
     r.unguarded = r.transaction != 0 && !together_;
     r.result = result;
     r.redirects = 0;
-    if (r.executions > 1 && r.once && !r.recorded) verdict_.fail("a command took effect twice: " + describe(n));
+    if (r.runs.size() > 1 && r.once && !r.recorded) verdict_.fail("a command took effect twice: " + describe(n));
     if (r.failure && r.failure->executed() == executed::no && !r.only_read()) {
         verdict_.fail("a command that was said not to have run takes effect: " + describe(n));
     }

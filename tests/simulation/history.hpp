@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "key_order.hpp"
 #include "pasts.hpp"
 #include "scheduler.hpp"
 
@@ -45,20 +46,10 @@ using command_number = std::uint32_t;
 inline constexpr std::uint32_t redirects_at_once = 4;
 inline constexpr std::uint32_t nobody_waits = 0xFFFFFFFF;  ///< in the place of a caller
 
-/// What a server did with a command.
-enum class fate : std::uint8_t {
-    ran,
-    sent_on,    ///< MOVED or ASK
-    refused,    ///< come again later, as whatever is for the slot
-    try_again,  ///< the same, but only its own keys are the reason
-    rejected,   ///< its caller is told why
-};
-
 struct arrival {
     time_point when;
     int node;
-    std::uint64_t order = 0;  ///< among all arrivals
-    fate how = fate::ran;
+    bool is_accepted = true;
 };
 
 struct record {
@@ -73,11 +64,11 @@ struct record {
     std::uint32_t pipeline = 0;     ///< the first command of its pipeline, or of its stream of pipelines; 0: none
     std::uint32_t transaction = 0;  ///< the first of those between the same MULTI and EXEC; 0: it is in none
     bool several_slots = false;     ///< more_keys are of other slots, too, so that a cluster gets it in parts
-    command_number behind = 0;  ///< an earlier one of the burst and the slot that waited when this one was submitted
-    bool once = false;          ///< must not take effect twice
-    bool exactly_once = false;  ///< and is sent again if its reply is lost
-    bool probe = false;         ///< must succeed
-    bool cancelled = false;     ///< by its caller, before its call had a result
+    command_number stream = 0;      ///< the first command of its stream of pipelines; 0: it is in none
+    bool once = false;              ///< must not take effect twice
+    bool exactly_once = false;      ///< and is sent again if its reply is lost
+    bool probe = false;             ///< must succeed
+    bool cancelled = false;         ///< by its caller, before its call had a result
     // Of a read.
     std::optional<std::chrono::milliseconds> bound;  ///< it must see all writes that are older than this
     bool own_writes = false;                         ///< it must see those of the client
@@ -87,21 +78,18 @@ struct record {
     time_point deadline{};
     time_point done{};
     std::uint32_t completions = 0;
+    std::uint64_t disconnects = 0;  ///< of the client, during its call
     std::optional<error> failure;
     std::string reply;
 
     // At the servers.
     std::vector<arrival> arrivals;
-    std::uint32_t executions = 0;
-    std::uint64_t first_execution = 0;  ///< its place in the order of all executions
-    std::uint64_t first_counted = 0;    ///< the same of the first one that counts
-    std::uint64_t last_counted = 0;
+    std::vector<key_run> runs;
     bool recorded = false;  ///< the servers record its replies: if a failover has lost its effect, it may run again
     /// In a request that the server has then refused: nobody gets the reply, and it has changed nothing.
     [[nodiscard]] bool only_read() const noexcept { return recorded && !changes_its_key(what); }
-    std::uint32_t effects = 0;  ///< that are left in the end: note_effects()
-    std::uint64_t effect = 0;   ///< the execution that had the last one of them
-    arrival first_executed{};
+    std::uint32_t effects = 0;    ///< that are left in the end: note_effects()
+    std::uint64_t effect = 0;     ///< the execution that had the last one of them
     std::int64_t result = 0;      ///< of the last one
     int sent_on_to = -1;          ///< the node that the last redirect named
     bool asked = false;           ///< by ASK
@@ -144,8 +132,14 @@ class history {
     /// An EXEC runs these: all of one transaction, and nothing else. While the result lives, it does.
     [[nodiscard]] std::shared_ptr<void> run_together(const std::vector<command_number>& all);
     /// Returns the number of the execution; 0: the command is not known.
-    /// @param counts  the node has the slot
-    std::uint64_t executed(command_number n, std::int64_t result, bool counts);
+    /// @param how  without `turn` and `recorded`
+    std::uint64_t executed(command_number n, std::int64_t result, key_run how);
+    /// A server has answered any command with this error.
+    void note_error(std::string_view text);
+    /// A server has refused CLIENT LIST or CLIENT KILL with NOPERM.
+    void note_lack_of_client_rights() noexcept {
+        first_lack_of_rights_ = std::min(first_lack_of_rights_, scheduler::now());
+    }
 
     struct execution {
         command_number of;
@@ -156,13 +150,17 @@ class history {
 
     /// Whether a server has refused the command for good with these words, or its transaction.
     [[nodiscard]] bool was_told(command_number n, const std::string& why) const;
+    /// Whether a server has answered any command with the code of this error since then.
+    [[nodiscard]] bool was_said(std::string_view text, time_point since) const;
+    [[nodiscard]] bool lacked_client_rights(time_point by) const noexcept { return first_lack_of_rights_ <= by; }
 
   private:
     verdict& verdict_;
     std::vector<record> records_;
     std::vector<execution> executions_;
     past_store pasts_;
-    std::uint64_t arrivals_ = 0;
+    std::map<std::string, time_point, std::less<>> last_errors_;  // by code
+    time_point first_lack_of_rights_ = time_point::max();
     std::map<std::pair<std::size_t, int>, time_point> last_moved_;  // by key and target
     bool together_ = false;
     std::set<std::string> told_to_nobody_;  // refusals of what carries no number: MULTI

@@ -16,6 +16,7 @@
 #include "dialogue_run.hpp"
 #include "fingerprint.hpp"
 #include "fleet/fleet.hpp"
+#include "laws/shares.hpp"
 #include "laws/summary.hpp"
 #include "run.hpp"
 #include "store/store_run.hpp"
@@ -38,6 +39,8 @@ struct options {
     bool only_laws = false;
     bool store = false;
     bool backlog = false;
+    std::string shares;  // the file
+    bool records_shares = false;
     store::left_out without = store::left_out::nothing;
     wishes wanted;
     fleet::options many;
@@ -58,6 +61,7 @@ constexpr const char* usage =
     "                           [--keep-going] [--without confirmed_by | --without exactly_once]\n"
     "       valkeyxx_simulation --backlog [--runs N] [--first-seed S] [--seed X [--verbose]] [--profile FAULT]\n"
     "                           [--keep-going]\n"
+    "       valkeyxx_simulation (--shares FILE | --record-shares FILE) --runs N\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
     "       valkeyxx_simulation --dialogues\n";
 
@@ -116,6 +120,9 @@ options parse(int argc, char** argv) {
             o.store = true;
         } else if (name == "--backlog") {
             o.backlog = true;
+        } else if (name == "--shares" || name == "--record-shares") {
+            o.shares = text();
+            o.records_shares = name == "--record-shares";
         } else if (name == "--without") {
             o.without = setting_named(text());
         } else if (name == "--cost") {
@@ -315,6 +322,7 @@ int main(int argc, char** argv) {
         return 0;
     }
     if (o.dialogues) return run_dialogues() ? 0 : 1;
+    if (!o.shares.empty()) return laws::measure_shares(o.runs, o.shares, o.records_shares) ? 0 : 1;
     if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // a run that dies loses no line

@@ -39,7 +39,6 @@ class one_run {
         note_effects(world_);
         if (good()) check_history(world_, stats_);
         if (good()) check_order(world_, world_.settings.wire.window >= 65536 && !faults_.held_up_bytes());
-        if (good()) check_explanation(world_);
         if (good()) check_transactions(world_);
         if (good()) reads_ = check_freshness(world_);
         if (good()) check_takeovers(world_);

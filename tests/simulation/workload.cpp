@@ -12,16 +12,9 @@ struct workload::burst {
     std::vector<std::size_t> keys;
     std::size_t left;  // calls still to be made
     std::size_t under_way = 0;
-    std::vector<command_number> single = {};  // its calls that are no pipelines, in their order
     std::shared_ptr<driven_client::stream> stream = {};
     command_number first = 0;  // of the stream
 };
-
-command_number workload::last_waiting(const burst& b) const {
-    const auto found = std::find_if(b.single.rbegin(), b.single.rend(),
-                                    [this](command_number n) { return client_.waits_for_retry(n); });
-    return found != b.single.rend() ? *found : 0;
-}
 
 void workload::start() {
     left_ = world_.settings.commands;
@@ -87,10 +80,6 @@ void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const
     auto command = make(caller, key, of ? of->number : 0, how);
     const auto n = static_cast<command_number>(world_.commands.all().size());
     world_.log([&] { return "start " + world_.commands.describe(n); });
-    if (of) {
-        world_.commands.of(n).behind = last_waiting(*of);
-        of->single.push_back(n);
-    }
     client_.start(n, std::move(command), begin_call(n, caller, of));
 }
 
@@ -99,7 +88,6 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
     const std::size_t size = std::min(left_, world_.random.between<std::size_t>(1, longest));
     left_ -= size;
     pipeline commands;
-    const command_number before = of ? last_waiting(*of) : 0;
     const auto first = static_cast<command_number>(world_.commands.all().size() + 1);
     const std::uint32_t number = of ? of->number : ++batches_;
     if (of && of->stream && of->first == 0) of->first = first;
@@ -113,7 +101,7 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
         commands.add(command<value>{make(caller, key, number, touch::try_all)});
         record& r = world_.commands.of(static_cast<command_number>(first + i));
         r.pipeline = of && of->stream ? of->first : first;
-        r.behind = before;
+        r.stream = of ? of->first : 0;
         last_deadline = std::max(last_deadline, r.deadline);
     }
     // The caller gets all results together.
@@ -125,9 +113,7 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
 
 void workload::start_burst(std::uint32_t caller) {
     const auto& keys = world_.keys.keys();
-    std::size_t key = world_.random.below(keys.size());
-    // Of the commands for texts few must not run twice, and only of such the order can be told.
-    if (keys[key].holds == content::text) key = world_.random.below(keys.size());
+    const std::size_t key = world_.random.below(keys.size());
     auto b = std::make_shared<burst>(
         burst{.caller = caller, .number = ++batches_, .keys = {}, .left = world_.random.between<std::size_t>(2, 12)});
     for (std::size_t k = 0; k < keys.size(); ++k) {

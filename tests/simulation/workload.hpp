@@ -55,8 +55,6 @@ class workload {
     driven_client::call_options begin_call(command_number first, std::uint32_t caller, const burst_owner& of);
     /// The limit for within() of the next command or transaction, if it gets one.
     std::optional<std::chrono::milliseconds> own_limit(std::uint32_t caller);
-    /// The last single command of the burst that waits in the client at this moment; 0: none does.
-    [[nodiscard]] command_number last_waiting(const burst& b) const;
 
     world& world_;
     driven_client& client_;

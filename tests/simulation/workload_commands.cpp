@@ -21,7 +21,7 @@ encoded_command workload::make(std::uint32_t caller, std::size_t key_number, std
     if (world_.settings.replica_reads && (r.what == operation::get || r.what == operation::mget)) {
         add_promises(made, r, how == touch::together);
     }
-    if (!features::needs_record(made.facts(), made.bytes())) return made;
+    if (!routing::harmful_twice(made.facts())) return made;
     const bool possible = features::once_obstacle({made.bytes(), &made.facts()}, world_.settings.single) == nullptr;
     const int marked = world_.settings.once_percent;
     if (world_.settings.client.repeat == repeat_policy::exactly_once) {
@@ -70,7 +70,7 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
         }
     }
     const bool repeats = world_.settings.client.repeat == repeat_policy::at_least_once;
-    r.once = !repeats && (r.what == operation::append || r.what == operation::incr || r.what == operation::del);
+    r.once = !repeats && changes_its_key(r.what);
     const operation what = r.what;
     const bool single = world_.settings.single;
     // Each part of an MSET would have the command's number, so a cluster gets it for one slot.
@@ -114,7 +114,7 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
     using keys = encoded_command::keys;
     switch (what) {
         case operation::get:
-            return command(command_id::get, keys::first, k.name + mark);
+            return command(command_id::getrange, keys::first, k.name, "0", mark);
         case operation::set:
             // The value ends in the number; sometimes it is long.
             return command(command_id::set, keys::first, k.name,
@@ -133,7 +133,7 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
             }
             return command(command_id::append, keys::first, k.name, mark + ";");
         case operation::incr:
-            return command(command_id::incr, keys::first, k.name + mark);
+            return command(command_id::incrby, keys::first, k.name, mark);
         case operation::del:
             return many(command_id::del);
         case operation::mget:

@@ -119,9 +119,11 @@ bool open_calls::may_fail(const one_command& c, const error& failure) const {
     if (failure == errc::timed_out) return false;
     // After three lost connections, the client may take a command for their cause.
     if (failure == errc::connection_lost && plan_.rounds >= 3 && plan_.fault <= trouble::restart) return true;
-    if (c.in == kind::get || c.in == kind::mget) return false;
-    // Other calls may be unsafe to repeat, or a later write may have overtaken their script.
-    return c.in != kind::set || plan_.writes != writes_are::plain;
+    // A read cannot be sent again after a later write for its key, and a write that has lost its reply not at all.
+    const bool loses_replies =
+        plan_.fault <= trouble::restart || (plan_.fault == trouble::failover && plan_.servers.sentinels != 0);
+    if (c.in == kind::get || c.in == kind::mget) return plan_.keys != 0 && plan_.fault != trouble::lost_scripts;
+    return c.in != kind::set || plan_.writes != writes_are::plain || loses_replies || plan_.keys != 0;
 }
 
 void open_calls::wait_for_all() {
@@ -136,19 +138,16 @@ void open_calls::note_run(const call& c) {
     const std::string_view word = c.word(c.words.size() - (is_script ? 2 : 1));
     std::size_t number = commands_.size();
     std::from_chars(word.data(), word.data() + word.size(), number);
-    if (number < commands_.size()) commands_[number].last_run = ++runs_;
+    // What arrives at a node that has lost the key changes nothing that lasts.
+    if (number < commands_.size() && world_.nodes.has_or_imports(c.n, busy_chunk)) commands_[number].last_run = ++runs_;
 }
 
-// Writes without a record have no order if they lose their replies, meet a refusal that ends, or follow a slot.
 void open_calls::check_order() const {
-    const bool all_have_order =
-        plan_.fault == trouble::lost_scripts || (plan_.fault == trouble::failover && plan_.servers.sentinels == 0);
     std::vector<std::optional<std::size_t>> last_write(keys_.size());
     for (std::size_t number = 0; number < commands_.size(); ++number) {
         const one_command& c = commands_[number];
-        if (!c.has_succeeded || c.what >= kind::get) continue;
+        if (c.what >= kind::get || (!c.has_succeeded && c.last_run == 0)) continue;
         if (c.last_run == 0) return world_.judgement.fail(describe(number) + " has succeeded, and has not run");
-        if (!all_have_order && plan_.writes == writes_are::plain) continue;
         const auto before = std::exchange(last_write[c.key], number);
         if (before && commands_[*before].last_run > c.last_run)
             return world_.judgement.fail(describe(number) + " has run before " + describe(*before));

@@ -31,6 +31,8 @@ bool faults::hold_up_link(duration length) {
     if (links.empty()) return false;
     const auto& chosen = links[world_.random.below(links.size())];
     chosen->hold_up();
+    if (world_.random.percent(30))
+        later(world_.random.between(duration{}, length), [chosen] { chosen->reset_by_firewall(); });
     later(length, [chosen] { chosen->let_go(); });
     return true;
 }

@@ -23,9 +23,9 @@ bool faults::refuse(fault why, duration length) {
 
 bool faults::take_rights(duration length) {
     static const std::vector<std::string> names{
-        "GET",         "SET",      "INCR",          "APPEND",       "MGET",           "DEL",  "PING", "DBSIZE",
-        "ASKING",      "READONLY", "CLUSTER|SLOTS", "CLUSTER|INFO", "CLIENT|SETINFO", "ROLE", "INFO", "CLIENT|LIST",
-        "CLIENT|KILL", "MSET"};
+        "GET",  "SET",    "INCRBY",      "GETRANGE",    "APPEND",        "MGET",         "DEL",
+        "PING", "DBSIZE", "ASKING",      "READONLY",    "CLUSTER|SLOTS", "CLUSTER|INFO", "CLIENT|SETINFO",
+        "ROLE", "INFO",   "CLIENT|LIST", "CLIENT|KILL", "MSET"};
     node& n = any_node();
     for (const std::string& name : names) {
         if (!world_.random.percent(25)) continue;

@@ -121,7 +121,6 @@ void caller::burst() {
     const auto size = random_.between<std::size_t>(2, stage_.plan.longest_burst);
     // So many tokens would make each read slow.
     call_record each = draw_data_command(size > 30 ? 1 + 2 * random_.below(stage_.data_keys() / 2) : any_key());
-    each.burst = static_cast<call_number>(stage_.calls.all().size() + 1);
     const bool is_mixed = random_.percent(30);  // of reads, and of writes with and without confirmation or record
     for (std::size_t i = 0; i < size; ++i) {
         call_record next = each;
@@ -222,9 +221,7 @@ void caller::cached_reads() {
     const int count = random_.between(writes_between ? 3 : 1, 4);
     for (int i = 0; i < count; ++i) {
         const bool writes = writes_between ? i == 1 : random_.percent(10);
-        call_record next = draw(writes ? write_for(key) : verb::cached_read, key);
-        next.burst = first;
-        calls_.start(std::move(next));
+        calls_.start(draw(writes ? write_for(key) : verb::cached_read, key));
         if (writes_between && writes) calls_.wait_for(stage_.calls.of(first));
     }
 }

@@ -100,6 +100,7 @@ command<value> calls::command_for(const call_record& r) {
 
 call_record& calls::enter(call_record r) {
     r.by = party_;
+    r.thread = this;
     call_record& entered = stage_.calls.add(std::move(r));
     entered.deadline = deadline_for(entered, stage_.settings());
     stage_.servers.log([&] { return "start " + stage_.calls.describe(entered); });

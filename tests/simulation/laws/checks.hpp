@@ -1,4 +1,4 @@
-// The four laws. README.md states them, with their exceptions.
+// The laws. README.md states them, with their exceptions.
 #pragma once
 
 #include <vector>
@@ -11,9 +11,10 @@
 namespace valkeyxx::simulation::laws {
 
 // At the end of a run.
-void check_no_harm(stage& s);
+void check_calm(stage& s);
 void check_order(stage& s);
-/// Both for "no harm" and for "recovery".
+void check_effort(stage& s);
+/// Both for "calm" and for "recovery".
 void check_messages(stage& s, const audience& subscriber);
 void check_deployment(stage& s);
 void check_options(stage& s);

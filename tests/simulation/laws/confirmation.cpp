@@ -14,7 +14,7 @@ bool follows_a_run(const stage& s, const call_record& again) {
     const sighting* const second = again.last_run();
     return first != nullptr && second != nullptr && first->when < again.started && first->by == second->by &&
            first->changed && second->changed && first->changed->id == second->changed->id &&
-           !s.servers.nodes.data_was_lost();
+           !s.servers.nodes.data_was_lost(s.servers.keys.chunk_with(again.key));
 }
 
 void check_confirmed_write(stage& s, const call_record& r, int wanted) {

@@ -13,11 +13,14 @@ namespace valkeyxx::simulation::laws {
 
 /// Which check of a law has failed.
 enum class symptom : std::uint8_t {
-    // No harm.
+    // Calm.
     failed,
     reply_dropped,
-    out_of_order,
     message_lost,
+    // Order.
+    out_of_order,
+    // Effort.
+    sent_too_often,
     // Recovery.
     cannot_call,
     cannot_publish,
@@ -42,7 +45,9 @@ enum class symptom : std::uint8_t {
 };
 
 constexpr law law_of(symptom s) noexcept {
-    if (s <= symptom::message_lost) return law::no_harm;
+    if (s <= symptom::message_lost) return law::calm;
+    if (s == symptom::out_of_order) return law::order;
+    if (s == symptom::sent_too_often) return law::effort;
     if (s <= symptom::unreported_gap) return law::recovery;
     return s <= symptom::wrong_reply ? law::options : law::confirmation;
 }
@@ -52,7 +57,22 @@ struct violation {
     std::string text;
 };
 
+/// Without the calls that would have failed without a fault, too.
+struct call_counts {
+    std::uint64_t all = 0;
+    std::uint64_t failed = 0;
+
+    void add(const call_counts& more) noexcept {
+        all += more.all;
+        failed += more.failed;
+    }
+    [[nodiscard]] double percent() const noexcept {
+        return all == 0 ? 0 : 100 * static_cast<double>(failed) / static_cast<double>(all);
+    }
+};
+
 struct findings {
+    call_counts calls;
     std::array<std::uint64_t, law_count> checked{};
     std::array<std::uint64_t, excuses.size()> excused{};
     std::vector<violation> violations;

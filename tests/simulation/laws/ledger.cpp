@@ -123,7 +123,7 @@ ledger::ledger(world& w, timeline& history) : world_{w}, history_{history} {
 }
 
 void ledger::listen_to(world& deployment) {
-    deployment.on_run = [this](const call& c) { add_calls_in(c, running_); };
+    deployment.on_run = [this](const call& c) { note_run(c); };
     deployment.on_answer = [this](const call& c, std::string_view reply) { answered(c, reply); };
 }
 
@@ -204,19 +204,19 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
     }
 }
 
-void ledger::note_if_wrong(const call& c, std::string_view moved) {
-    if (&c.w != &world_ || c.s.connection == nullptr || !c.slot) return;
-    const node_set to = named_in_redirect(c, moved) & ~set_of(world_.nodes.owner(world_.keys.chunk_of(*c.slot)));
-    if (to != 0) wrong_redirects_.push_back({.when = scheduler::now(), .by = c.n.index(), .slot = *c.slot, .to = to});
+void ledger::note_run(const call& c) {
+    std::vector<call_number> numbers;
+    add_calls_in(c, numbers);
+    ++turns_;
+    for (const call_number n : numbers) running_.emplace(n, turns_);
 }
 
 void ledger::answered(const call& c, std::string_view reply) {
     ++turns_;
-    const bool is_about_other_client = c.word(0) == "CLIENT" && (c.word(1) == "LIST" || c.word(1) == "KILL");
-    if (is_about_other_client && reply.starts_with("-NOPERM") && !first_lack_of_rights_) first_lack_of_rights_ = turns_;
-    if (reply.starts_with("-MOVED ")) note_if_wrong(c, reply.substr(1, reply.find('\r') - 1));
-    const std::vector<call_number> ran = std::exchange(running_, {});
-    std::vector<call_number> all = ran;
+    const auto ran = std::exchange(running_, {});
+    std::vector<call_number> all;
+    all.reserve(ran.size());
+    for (const auto& [n, turn] : ran) all.push_back(n);
     add_calls_in(c, all);
     if (c.s.blocked) blocked_[c.s.connection] = all;
     if (reply.empty()) return;
@@ -225,12 +225,14 @@ void ledger::answered(const call& c, std::string_view reply) {
         call_record& r = records_[n - 1];
         sighting s;
         s.when = scheduler::now();
-        s.turn = turns_;
+        s.ran = ran.contains(n);
+        s.turn = s.ran ? ran.at(n) : turns_;
         s.is_late = c.s.given_up;
         s.by = &c.n;
         s.foreign = c.w.deployment != 0;
         s.as_primary = c.n.is_primary();
-        s.read_only = c.s.read_only;
+        s.has_key = !s.foreign && c.w.nodes.has_or_imports(c.n, c.w.keys.chunk_with(r.key));
+        s.recorded = c.recorded;
         s.has_data_of_other_shard = !s.as_primary && c.n.has_data_of_other_shard;
         s.in_service = !s.foreign && (r.is_keyless() ? c.w.nodes.primary_of_shard(static_cast<std::size_t>(c.n.shard))
                                                      : c.w.nodes.owner(c.w.keys.chunk_with(r.key))) == c.n.index();
@@ -240,11 +242,11 @@ void ledger::answered(const call& c, std::string_view reply) {
         }
         if (reply.starts_with('-')) s.refusal = reply.substr(1, reply.size() - 3);
         if (!s.foreign) s.sent_to = named_in_redirect(c, s.refusal);
-        s.ran = std::find(ran.begin(), ran.end(), n) != ran.end();
         s.ambiguous = r.what == verb::cached_read && all.size() > 1;
-        s.had_blocked = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
         s.doubled = s.ran && r.writes() && has_earlier_run(c.n, r);
         if (r.publishes()) s.subscribed_at = subscribers_of(world_.nodes, r);
+        s.is_subscribed_at_neighbour =
+            r.publishes() && world_.neighbour != nullptr && subscribers_of(world_.neighbour->nodes, r) != 0;
         // A request with a record writes that again if it finds it.
         if (r.writes() && (s.ran || (c.recorded && reply.starts_with("*2\r\n:1\r\n")))) s.changed = c.n.stream.now;
         r.seen.push_back(std::move(s));

@@ -67,29 +67,26 @@ struct call_options {
 /// A server has answered the command, or a request that contains it.
 struct sighting {
     time_point when;
-    std::uint64_t turn = 0;  ///< among all answers of the run; tells the order of those at the same time
+    std::uint64_t turn = 0;  ///< among all answers and runs; tells the order of those at the same time
     const node* by = nullptr;
     bool foreign = false;     ///< in another deployment
     bool as_primary = false;  ///< by its own belief
     bool in_service = false;  ///< it is the primary that the deployment has for the key, or for any key
-    bool read_only = false;   ///< the connection has had READONLY
+    bool has_key = false;     ///< it is that primary, or imports the key
+    bool recorded = false;    ///< in a request with an exactly-once record
     bool has_data_of_other_shard = false;
     std::shared_ptr<link> on;
     std::size_t replied = 0;  ///< the bytes of the connection up to the end of the reply
     std::string refusal;
     node_set sent_to = 0;  ///< the node that a MOVED or ASK names
     bool ran = false;
-    bool is_late = false;    ///< the client had closed the connection
-    bool ambiguous = false;  ///< it is known by its key, and may be that of another call
-    bool had_blocked = false;
-    bool doubled = false;                 ///< it has run on data that has an earlier run of it
-    node_set subscribed_at = 0;           ///< of a message: the nodes at which the client had the subscription
-    std::optional<stream_place> changed;  ///< where the node's stream was afterwards, if the request has written
+    bool is_late = false;                     ///< the client had closed the connection
+    bool ambiguous = false;                   ///< it is known by its key, and may be that of another call
+    bool is_subscribed_at_neighbour = false;  ///< of a message
+    bool doubled = false;                     ///< it has run on data that has an earlier run of it
+    node_set subscribed_at = 0;               ///< of a message: the nodes at which the client had the subscription
+    std::optional<stream_place> changed;      ///< where the node's stream was afterwards, if the request has written
 
-    [[nodiscard]] bool redirects() const {
-        return refusal.starts_with("MOVED") || refusal.starts_with("ASK") || refusal.starts_with("REDIRECT") ||
-               refusal.starts_with("TRYAGAIN");
-    }
     [[nodiscard]] std::optional<time_point> reply_arrived() const { return on ? on->arrival_of(replied) : when; }
 };
 
@@ -104,7 +101,7 @@ struct call_record {
     duration blocks_for{};                 ///< pop and move; 0: without end
     call_number batch = 0;                 ///< the first command of its pipeline, transaction or session; or itself
     call_number about = 0;                 ///< of EXEC and remove_nothing: the write before it
-    call_number burst = 0;                 ///< the first command of its burst
+    const void* thread = nullptr;          ///< the same for the calls of one thread
     node_set shard = 0;                    ///< of its key, when it started and when it ended
     int followers = 0;                     ///< the fewest replicas of a primary that had its key or has run it
     int primary = nobody;                  ///< of its key when it started
@@ -148,14 +145,6 @@ struct call_record {
 std::vector<call_number> numbers_in(std::string_view text);
 std::string in_ms(time_point t);
 
-/// A MOVED, to a command or a subscription, that names a node which does not have the slot.
-struct wrong_redirect {
-    time_point when;
-    int by = nobody;
-    std::uint16_t slot = 0;
-    node_set to = 0;
-};
-
 class ledger {
   public:
     ledger(world& w, timeline& history);
@@ -165,11 +154,6 @@ class ledger {
     void finish(call_record& r, std::optional<error> failure);
 
     [[nodiscard]] const std::deque<call_record>& all() const noexcept { return records_; }
-    [[nodiscard]] const std::vector<wrong_redirect>& wrong_redirects() const noexcept { return wrong_redirects_; }
-    /// Whether a node has refused CLIENT LIST or CLIENT KILL for lack of rights before that answer.
-    [[nodiscard]] bool has_lacked_client_rights(const sighting& before) const noexcept {
-        return first_lack_of_rights_ && *first_lack_of_rights_ < before.turn;
-    }
     [[nodiscard]] bool knows(call_number n) const noexcept { return n != 0 && n <= records_.size(); }
     [[nodiscard]] const call_record& of(call_number n) const noexcept { return records_[n - 1]; }
     [[nodiscard]] std::string describe(const call_record& r) const;
@@ -179,18 +163,16 @@ class ledger {
   private:
     void listen_to(world& deployment);
     void add_calls_in(const call& c, std::vector<call_number>& to) const;
-    void note_if_wrong(const call& c, std::string_view moved);
+    void note_run(const call& c);
     void answered(const call& c, std::string_view reply);
 
     world& world_;
     timeline& history_;
     std::deque<call_record> records_;
-    std::vector<wrong_redirect> wrong_redirects_;
     std::uint64_t turns_ = 0;
-    std::optional<std::uint64_t> first_lack_of_rights_;
     std::vector<call_number> without_number_;                  // and without a result
     std::map<const link*, std::vector<call_number>> blocked_;  // the calls that the blocked command of each is for
-    std::vector<call_number> running_;                         // in the request that a node is answering
+    std::map<call_number, std::uint64_t> running_;             // their turns, in the request that a node is answering
 };
 
 }  // namespace valkeyxx::simulation::laws

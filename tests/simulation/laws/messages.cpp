@@ -48,7 +48,7 @@ void check_messages(stage& s, const audience& subscriber) {
         if (!r.publishes() || run == nullptr || !run->in_service) continue;
         const reception& got = subscriber.of(kind_of(r));
         if (!got.confirmed || run->when < *got.confirmed || run->when > subscriber.left() - 1s) continue;
-        s.found.check(law::no_harm);
+        s.found.check(law::calm);
         if (got.messages.contains(r.number)) continue;
 
         const auto gap = std::find_if(got.gaps.begin(), got.gaps.end(), [run](const reception::gap& g) {
@@ -70,9 +70,9 @@ void check_messages(stage& s, const audience& subscriber) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && is_subscribed_at_replaced_node(s, *run)) {
             s.found.except(excuse::replaced_node);
-        } else if (!is_reported && s.neighbour && !s.plan.is_cluster()) {
+        } else if (!is_reported && run->is_subscribed_at_neighbour && !s.plan.is_cluster()) {
             s.found.except(excuse::no_node_ids);
-        } else if (!is_reported && has_url_led_to_neighbour(s)) {
+        } else if (!is_reported && run->is_subscribed_at_neighbour && has_url_led_to_neighbour(s)) {
             s.found.except(excuse::url_leads_there);
         } else if (!is_reported) {
             s.violates(symptom::unreported_gap, r, "the subscriber has neither the message nor a gap");

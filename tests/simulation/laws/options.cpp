@@ -20,7 +20,7 @@ class option_check {
             if (r.what == verb::append && r.succeeded() && r.how != way::queued) appends_[r.key].push_back(&r);
             const bool is_ordinary = r.by != party::other_client && r.how == way::alone && !r.options.apart &&
                                      r.options.confirmed_by == 0 && s.most_confirmations_for(r) == 0 && !r.blocks() &&
-                                     r.what != verb::cached_read;
+                                     r.what != verb::cached_read && !is_beside_large_transfer(r);
             for (const sighting& at : r.seen) {
                 if (is_ordinary) ordinary_[at.on.get()].insert(r.number);
                 if (r.blocks() || r.how == way::session) exclusive_.insert(at.on.get());
@@ -46,6 +46,17 @@ class option_check {
 
   private:
     void report(symptom what, const call_record& r, const std::string& text) { stage_.violates(what, r, text); }
+
+    // Ordinary calls pass it on exclusive connections. One that was given up goes on until its reply.
+    [[nodiscard]] bool is_beside_large_transfer(const call_record& r) const {
+        if (stage_.plan.large_percent == 0) return false;
+        return std::ranges::any_of(stage_.calls.all(), [&](const call_record& other) {
+            const bool may_be_large = (other.reads() || other.what == verb::set) && !stage::holds_tokens(other.key);
+            if (!may_be_large || &other == &r || other.by != r.by || r.ended_before(other)) return false;
+            return !other.ended_before(r) ||
+                   (other.failure && other.late_reply().value_or(time_point::max()) >= r.started - stage_.plan.think);
+        });
+    }
 
     [[nodiscard]] static bool has_contradiction(const call_record& r) {
         const call_options& o = r.options;
@@ -119,13 +130,6 @@ class option_check {
         report(symptom::late, r, "its result was due at " + in_ms(due));
     }
 
-    // The commands of a pipeline for one slot may run in one script.
-    [[nodiscard]] bool shares_record(const call_record& r) const {
-        return r.how == way::pipeline && std::ranges::any_of(stage_.calls.all(), [&r](const call_record& other) {
-                   return other.batch == r.batch && other.options.exactly_once;
-               });
-    }
-
     // A slot that moves during a failover can lose the record of a write and keep its effect.
     [[nodiscard]] bool is_in_torn_slot(const call_record& r) const {
         return stage_.servers.nodes.torn(stage_.servers.keys.chunk_with(r.key));
@@ -140,11 +144,10 @@ class option_check {
     }
 
     void check_repeats(const call_record& r) {
-        const bool may_repeat = r.options.repeatable || stage_.settings().repeat == repeat_policy::at_least_once;
-        const bool is_once = stage_.takes_effect_once(r);
-        if ((r.what == verb::append || r.what == verb::push) && r.runs() > 1 && (is_once || !may_repeat)) {
+        const bool is_traceable = r.what == verb::set || r.what == verb::append || r.what == verb::push;
+        if (is_traceable && r.runs() > 1 && !stage_.may_run_twice(r)) {
             const bool is_recorded =
-                is_once || stage_.settings().repeat == repeat_policy::exactly_once || shares_record(r);
+                std::ranges::all_of(r.seen, [](const sighting& at) { return !at.ran || at.recorded; });
             if (is_recorded && (std::ranges::none_of(r.seen, &sighting::doubled) || is_in_torn_slot(r))) {
                 stage_.found.except(excuse::write_lost);
             } else {
@@ -163,8 +166,16 @@ class option_check {
         }
     }
 
-    // The URL of a single server may lead to a replica, which then answers reads.
-    [[nodiscard]] bool is_by_url() const { return stage_.plan.is_single_server(); }
+    // The URL of a single server has led to a replica, which then answers reads. It has the replica's address, or its
+    // name still led to the former primary when the connection was made.
+    [[nodiscard]] bool is_by_url(const call_record& r, const sighting& at) const {
+        if (!stage_.plan.is_single_server() || at.as_primary) return false;
+        if (at.foreign || stage_.settings().seeds.front().host == at.by->at.host()) return true;
+        const node_set node = set_of(at.by->index());
+        const time_point made = at.on->state().since;
+        return (stage_.history.owners_of(r.key, scheduler::start, at.when) & node) != 0 &&
+               (stage_.history.during(node, made - stage_.settings().connect_timeout, at.when) & changing) != 0;
+    }
 
     void check_node(const call_record& r) {
         if (stage_.replicas_may_answer(r)) return;
@@ -178,7 +189,7 @@ class option_check {
         // In RESP2, only ROLE shows that a new connection is at a replica.
         const auto& session = at_replica->on->state();
         const bool is_untold = stage_.plan.has_sentinels() && session.protocol == 2 && session.was_refused_role;
-        if (is_by_url() || is_untold) return stage_.found.except(excuse::other_rule);
+        if (is_by_url(r, *at_replica) || is_untold) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
     }
 
@@ -203,8 +214,6 @@ class option_check {
         };
         if (r.what == verb::cached_read) return;  // its GET may be another call's
         if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
-        // Ordinary calls pass a large transfer on exclusive connections.
-        if (stage_.plan.large_percent != 0) return stage_.found.except(excuse::other_rule);
         const auto& all = stage_.calls.all();
         const bool follows = std::any_of(all.begin(), all.end(), [&](const call_record& earlier) {
             // A command of a pipeline is done when all of them are.
@@ -304,7 +313,7 @@ class option_check {
         for (const call_record* const write : appends_[r.key]) {
             if (*write->done >= must_see_until(r, *write)) continue;
             if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
-            if (is_by_url() && r.last_run() != nullptr && !r.last_run()->as_primary && !stage_.replicas_may_answer(r)) {
+            if (r.last_run() != nullptr && is_by_url(r, *r.last_run()) && !stage_.replicas_may_answer(r)) {
                 return stage_.found.except(excuse::other_rule);
             }
             if (r.last_run() != nullptr && r.last_run()->has_data_of_other_shard && stage_.replicas_may_answer(r))

@@ -27,6 +27,12 @@ bool was_last_at_neighbour(const call_record& r) {
     return r.blocks() && !r.seen.empty() && r.seen.back().foreign;
 }
 
+// A client notices within 10 s that the address of a primary which sentinels report by name has another server.
+bool must_have_noticed(const stage& s, const call_record& r) {
+    if (!s.plan.has_sentinels() || !s.plan.servers.host_names) return false;
+    return s.history.during(all_nodes, r.started - 10s, r.started) == 0;
+}
+
 class examination {
   public:
     examination(stage& s, tested_client& client, party who, other_clients& others)
@@ -60,7 +66,7 @@ class examination {
     // gets no signal when it has found one, so the second try comes after a fixed time.
     const call_record& run_call(const call_record& r) {
         const call_record& first = calls_.run(r);
-        if (first.succeeded() || first.failure->message().find("when_down is fail") == std::string::npos) return first;
+        if (first.succeeded() || stage_.settings().when_down != down_policy::fail) return first;
         stage_.servers.computer.sleep_for(1s);
         return calls_.run(r);
     }
@@ -201,7 +207,7 @@ void check_deployment(stage& s) {
             continue;
         if (is_in_url) {
             s.found.except(excuse::url_leads_there);
-        } else if (!s.plan.is_cluster()) {
+        } else if (!s.plan.is_cluster() && !must_have_noticed(s, r)) {
             s.found.except(excuse::no_node_ids);
         } else {
             s.violates(symptom::other_deployment, r, "it has run in another deployment");

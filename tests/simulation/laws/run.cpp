@@ -158,8 +158,9 @@ class whole_run {
 
     void check_laws() {
         check_deployment(stage_);
-        check_no_harm(stage_);
         check_order(stage_);
+        check_effort(stage_);
+        check_calm(stage_);
         if (subscriber_) check_messages(stage_, *subscriber_);
         check_options(stage_);
         check_confirmation(stage_);
@@ -173,6 +174,7 @@ class whole_run {
             o.violation = std::string{law_names[static_cast<std::size_t>(law_of(first.what))]} + ": " + first.text;
         }
         o.trace = world_.log.lines();
+        o.calls = stage_.found.calls;
         o.checked = stage_.found.checked;
         o.excused = stage_.found.excused;
         o.faults = faults_.happened();

@@ -18,6 +18,7 @@ struct outcome {
     std::optional<std::string> violation;  ///< the first one
     std::deque<std::string> trace;         ///< the last lines, if asked for
 
+    call_counts calls;
     std::array<std::uint64_t, law_count> checked{};
     std::array<std::uint64_t, excuses.size()> excused{};
     std::array<std::uint32_t, fault_kinds> faults{};

@@ -26,13 +26,6 @@ std::string stage::channel_of(channel_kind kind) const {
     return kind == channel_kind::channel ? "news" : "topic.sport";
 }
 
-node_set stage::first_contacts(const call_record& r) const {
-    const bool has_topology = std::ranges::any_of(calls.all(), [&](const call_record& other) {
-        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started;
-    });
-    return has_topology ? 0 : all_nodes;
-}
-
 bool stage::share_a_slot(const call_record& a, const call_record& b) const {
     const auto slot = [this](std::size_t key) { return servers.keys.keys()[key].slot; };
     const auto has_key_of = [&](const call_record& r, const call_record& other) {
@@ -73,13 +66,8 @@ bool stage::takes_effect_once(const call_record& r) const {
     return by_setting && (r.what == verb::append || r.what == verb::push || r.what == verb::set);
 }
 
-bool stage::is_cached_read_behind_write(const call_record& r) const {
-    const auto& all = calls.all();
-    return r.what == verb::cached_read && std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& w) {
-               // A command of a module may write other keys than it names.
-               const bool may_reach = w.module_command != nullptr && (!plan.is_cluster() || share_a_slot(w, r));
-               return w.by == r.by && w.writes() && (w.key == r.key || may_reach) && w.done >= r.started;
-           });
+bool stage::may_run_twice(const call_record& r) const {
+    return !takes_effect_once(r) && (r.options.repeatable || settings().repeat == repeat_policy::at_least_once);
 }
 
 int stage::most_confirmations_for(const call_record& r) const {

@@ -42,15 +42,13 @@ struct stage {
 
     /// The nodes that the client may use for the command.
     [[nodiscard]] node_set nodes_for(const call_record& r) const;
-    /// The nodes that the client may have to ask for its first topology before it can send the command.
-    [[nodiscard]] node_set first_contacts(const call_record& r) const;
     [[nodiscard]] bool share_a_slot(const call_record& a, const call_record& b) const;
     /// At the end of a run: whether its key has changed nodes, and the data lacks this APPEND.
     [[nodiscard]] bool is_lost(const call_record& write) const;
     [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;
-    /// Such a read never passes the earlier write of its client for the same key.
-    [[nodiscard]] bool is_cached_read_behind_write(const call_record& r) const;
+    /// Whether the client may send this write again without a record.
+    [[nodiscard]] bool may_run_twice(const call_record& r) const;
     /// How many replicas must have it before the call may succeed.
     [[nodiscard]] int confirmations_for(const call_record& r) const;
     /// The same if the client gives it a record that it need not have, or confirms its whole transaction.

@@ -15,6 +15,7 @@ void summary::tally::add(std::uint64_t in_one_run) {
 void summary::add(const outcome& o) {
     ++runs_;
     if (o.violation) ++violated_;
+    calls_.add(o.calls);
     for (std::size_t i = 0; i < law_count; ++i) checked_[i] += o.checked[i];
     for (std::size_t i = 0; i < excuses.size(); ++i) excused_[i].add(o.excused[i]);
     for (std::size_t i = 0; i < fault_kinds; ++i) faults_[i] += o.faults[i];
@@ -32,7 +33,8 @@ void summary::print_row(const allowance& what, const tally& found) const {
 }
 
 void summary::print() const {
-    std::cout << runs_ << " runs of the whole client (" << violated_ << " violated)\nfaults:";
+    std::cout << runs_ << " runs of the whole client (" << violated_ << " violated): " << calls_.all << " calls, "
+              << calls_.failed << " failed (" << calls_.percent() << " %)\nfaults:";
     for (std::size_t i = 0; i < fault_kinds; ++i) {
         if (faults_[i] != 0) std::cout << ' ' << to_string(static_cast<fault>(i)) << ' ' << faults_[i];
     }

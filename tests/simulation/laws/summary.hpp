@@ -30,6 +30,7 @@ class summary {
 
     std::uint64_t runs_ = 0;
     std::uint64_t violated_ = 0;
+    call_counts calls_;
     std::array<std::uint64_t, law_count> checked_{};
     std::array<tally, excuses.size()> excused_{};
     std::array<std::uint64_t, fault_kinds> faults_{};

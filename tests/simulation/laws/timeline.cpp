@@ -13,7 +13,7 @@ timeline::timeline(world& w) : world_{w}, nodes_(w.nodes.size()), owners_(w.keys
             if (&made->server() == &world_.nodes.at(i)) links_.back().to = set_of(i);
             // A node of the other deployment is reached at an address that it has taken over.
             if (world_.neighbour != nullptr && &made->server() == &world_.neighbour->nodes.at(i))
-                links_.back().to = moved(scheduler::start, scheduler::now());
+                links_.back().to = moved_;
         }
     };
     look_at_owners();
@@ -54,33 +54,21 @@ conditions timeline::state_of_whole() {
     if (world_.computer.frozen()) c |= client_frozen;
     if (!world_.net.resolves(name)) c |= no_new_connections;
     if (world_.nodes.names_are_outdated()) c |= world_.settings.single ? changing : no_new_connections;
-    if (!world_.sentinels.agreed()) c |= changing;
-    std::size_t unwell = 0;
+    if (!world_.sentinels.agreed() || world_.sentinels.has_leader()) c |= changing;
     for (const auto& each : world_.sentinels.all()) {
         const bool has_broken_link = std::any_of(links_.begin(), links_.end(), [&each](const auto& l) {
             return l.is_broken && &l.connection->server() == each.get();
         });
-        if (!each->runs() || has_broken_link) ++unwell;
+        if (!each->runs() || has_broken_link) c |= sentinels_unwell;
     }
-    if (unwell != 0) c |= sentinels_unwell;
-    if (2 * unwell > world_.sentinels.all().size()) c |= most_sentinels_unwell;
     return c;
 }
 
 node_set timeline::look_at_links() {
-    const auto now = scheduler::now();
-    if (disconnected_) failures_.push_back({all_nodes, now, {.from = now, .to = now, .what = broken}});
     node_set with_broken = 0;
     for (open_link& l : links_) {
-        const bool is_open = l.connection->open_at_client();
-        if (!l.is_broken) l.broken_since = now;
-        if (is_open) l.is_broken = l.connection->broken() || l.has_oversized_reply;
+        if (l.connection->open_at_client()) l.is_broken = l.connection->broken() || l.has_oversized_reply;
         if (l.is_broken) with_broken |= l.to;
-        if (l.is_broken && !l.failure && (!is_open || l.connection->in_use())) {
-            l.failure = failures_.size();
-            failures_.push_back({l.to, now, {.from = l.broken_since, .to = time_point::max(), .what = broken}});
-        }
-        if (l.failure && (!is_open || !l.is_broken)) failures_[*std::exchange(l.failure, std::nullopt)].when.to = now;
     }
     std::erase_if(links_, [](const open_link& l) { return !l.connection->open_at_client(); });
     return with_broken;
@@ -95,10 +83,10 @@ node_set timeline::look_at_owners() {
         const node& n = all.at(static_cast<int>(i));
         revision += (n.sees.revision() << 16U) + n.importing.size();
         if (places_[i] == n.at) continue;
-        left_at_.emplace(std::exchange(places_[i], n.at).text(), scheduler::now());
+        places_[i] = n.at;
         lost |= set_of(n.index());
     }
-    if (lost != 0) moves_.push_back({.when = scheduler::now(), .nodes = lost});
+    moved_ |= lost;
     const bool may_have_changed = std::exchange(revision_, revision) != revision;
     for (std::size_t c = 0; may_have_changed && c < owners_.size(); ++c) {
         const auto chunk = static_cast<chunk_index>(c);
@@ -111,7 +99,6 @@ node_set timeline::look_at_owners() {
         lost |= before & ~now;
         gained |= now & ~before;
     }
-    if (lost != 0) replacements_.push_back({.when = scheduler::now(), .nodes = lost});
     return lost | gained;
 }
 
@@ -135,15 +122,6 @@ void timeline::note(std::vector<period>& of, conditions now) {
     if (now != 0) of.push_back({.from = scheduler::now(), .to = time_point::max(), .what = now});
 }
 
-std::vector<period> timeline::periods_of(node_set nodes) const {
-    std::vector<period> all = whole_;
-    for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        if (((nodes >> i) & 1U) != 0) all.insert(all.end(), nodes_[i].begin(), nodes_[i].end());
-    }
-    std::stable_sort(all.begin(), all.end(), [](const period& a, const period& b) { return a.from < b.from; });
-    return all;
-}
-
 conditions timeline::during(node_set nodes, time_point from, time_point to) const {
     conditions found = 0;
     const auto add = [&](const std::vector<period>& periods) {
@@ -156,19 +134,6 @@ conditions timeline::during(node_set nodes, time_point from, time_point to) cons
         if (((nodes >> i) & 1U) != 0) add(nodes_[i]);
     }
     return found;
-}
-
-std::vector<period> timeline::broken_connections(node_set nodes, time_point from, time_point to) const {
-    std::vector<period> found;
-    for (const link_failure& f : failures_) {
-        if ((f.of & nodes) != 0 && f.used <= to && f.when.to >= from) found.push_back(f.when);
-    }
-    return found;
-}
-
-bool timeline::was_disconnected_at(time_point when) const {
-    return std::ranges::any_of(failures_,
-                               [when](const link_failure& f) { return f.of == all_nodes && f.used == when; });
 }
 
 time_point timeline::readable_from(time_point arrived) const {
@@ -184,14 +149,6 @@ node_set timeline::owners_of(std::size_t key, time_point from, time_point to) co
     for (const nodes_at& change : owners_[world_.keys.chunk_with(key)]) {
         if (change.when > to) break;
         found = change.when < from ? change.nodes : found | change.nodes;
-    }
-    return found;
-}
-
-node_set timeline::nodes_between(const std::vector<nodes_at>& changes, time_point from, time_point to) {
-    node_set found = 0;
-    for (const nodes_at& change : changes) {
-        if (from <= change.when && change.when <= to) found |= change.nodes;
     }
     return found;
 }

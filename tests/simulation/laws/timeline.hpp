@@ -2,10 +2,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
-#include <optional>
-#include <string>
+#include <set>
 #include <vector>
 
 #include "world.hpp"
@@ -27,10 +25,9 @@ enum condition : std::uint16_t {
     changing = 256,  ///< its slots, role or address, until all nodes that run know of it
     down = 2048,     ///< its process has ended
     // These matter only to some calls.
-    refusing_reads = 4096,         ///< it is `refusing`, and not only writes
-    behind = 512,                  ///< a replica does not follow its primary promptly
-    sentinels_unwell = 1024,       ///
-    most_sentinels_unwell = 8192,  ///
+    refusing_reads = 4096,    ///< it is `refusing`, and not only writes
+    behind = 512,             ///< a replica does not follow its primary promptly
+    sentinels_unwell = 1024,  ///
 };
 /// A set of them.
 using conditions = unsigned;
@@ -56,34 +53,21 @@ class timeline {
     /// After each event.
     void look();
     /// The client has closed its connections on purpose.
-    void note_disconnect() noexcept { disconnected_ = true; }
+    void note_disconnect() {
+        disconnected_ = true;
+        disconnects_.insert(scheduler::now());
+    }
     /// The client will have to close it, since a reply on it is above `max_reply_bytes`.
     void note_oversized_reply(const link& on);
 
-    /// The periods in which something was wrong with one of the nodes or with the whole, by their start.
-    [[nodiscard]] std::vector<period> periods_of(node_set nodes) const;
-    /// All that was wrong with them at some moment of that time.
+    /// All that was wrong with one of the nodes or with the whole at some moment of that time.
     [[nodiscard]] conditions during(node_set nodes, time_point from, time_point to) const;
-    /// For each connection to these nodes that was broken and in use during that time: from when, and until the client
-    /// closed it.
-    [[nodiscard]] std::vector<period> broken_connections(node_set nodes, time_point from, time_point to) const;
     /// Whether the user has called disconnect() at this moment.
-    [[nodiscard]] bool was_disconnected_at(time_point when) const;
+    [[nodiscard]] bool was_disconnected_at(time_point when) const { return disconnects_.contains(when); }
     /// When the client could first read what had arrived at that time: it may have been frozen.
     [[nodiscard]] time_point readable_from(time_point arrived) const;
     /// The primaries that had the key or imported it during that time.
     [[nodiscard]] node_set owners_of(std::size_t key, time_point from, time_point to) const;
-    /// The nodes that lost slots or their address during that time.
-    [[nodiscard]] node_set replaced(time_point from, time_point to) const {
-        return nodes_between(replacements_, from, to);
-    }
-    /// Those that lost their address.
-    [[nodiscard]] node_set moved(time_point from, time_point to) const { return nodes_between(moves_, from, to); }
-    /// Whether a node had left this address, written as "host:port", by then.
-    [[nodiscard]] bool is_former_address(const std::string& address, time_point by) const {
-        const auto found = left_at_.find(address);
-        return found != left_at_.end() && found->second <= by;
-    }
 
   private:
     struct open_link {
@@ -91,20 +75,12 @@ class timeline {
         node_set to = 0;  // empty for a sentinel
         bool has_oversized_reply = false;
         bool is_broken = false;
-        time_point broken_since{};
-        std::optional<std::size_t> failure{};  // in failures_
-    };
-    struct link_failure {
-        node_set of;
-        time_point used;  // for the first time since it broke
-        period when;
     };
     struct nodes_at {
         time_point when;
         node_set nodes;
     };
 
-    static node_set nodes_between(const std::vector<nodes_at>& changes, time_point from, time_point to);
     /// Returns the nodes with a broken connection.
     node_set look_at_links();
     /// Returns the nodes that have just got or lost slots or an address.
@@ -117,13 +93,11 @@ class timeline {
     std::vector<std::vector<period>> nodes_;
     std::vector<period> whole_;
     std::vector<open_link> links_;
-    std::vector<link_failure> failures_;
+    std::set<time_point> disconnects_;
     std::vector<std::vector<nodes_at>> owners_;  // by chunk
-    std::vector<nodes_at> replacements_;
-    std::vector<nodes_at> moves_;
+    node_set moved_ = 0;                         // have left an address
     std::vector<place> places_;
-    std::map<std::string, time_point> left_at_;  // by address
-    std::uint64_t revision_ = 0;                 // changes when owners can have changed
+    std::uint64_t revision_ = 0;  // changes when owners can have changed
     bool disconnected_ = false;
 };
 

@@ -35,6 +35,7 @@ void cluster::build() {
     shards_.resize(p.shards);
     absent_since_.resize(count);
     has_news_.assign(count, false);
+    lost_.assign(chunks, false);
     torn_.assign(chunks, false);
     view all{count, chunks};
     for (std::size_t i = 0; i < count; ++i) {

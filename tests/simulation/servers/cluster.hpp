@@ -24,6 +24,9 @@ class cluster {
     [[nodiscard]] std::size_t shards() const noexcept { return shards_.size(); }
     /// Who owns the chunk: of those who claim it, the one with the newest epoch.
     [[nodiscard]] int owner(chunk_index c) const noexcept;
+    [[nodiscard]] bool has_or_imports(const node& n, chunk_index c) const noexcept {
+        return owner(c) == n.index() || n.importing.contains(c);
+    }
 
     /// Begins the regular work, which goes on until the run ends.
     void start();
@@ -71,8 +74,8 @@ class cluster {
     };
     [[nodiscard]] const std::vector<takeover>& takeovers() const noexcept { return takeovers_; }
 
-    [[nodiscard]] bool data_was_lost() const noexcept { return data_was_lost_; }
-    void note_data_loss() noexcept { data_was_lost_ = true; }
+    /// A failover can have lost writes for the chunk.
+    [[nodiscard]] bool data_was_lost(chunk_index c) const noexcept { return lost_[c] || torn_[c]; }
     /// A failover came when the chunk's keys moved, or shortly after it, and has lost some of them. So records
     /// (once.hpp) may be lost without the effects that they are about.
     [[nodiscard]] bool torn(chunk_index c) const noexcept { return torn_[c]; }
@@ -120,7 +123,7 @@ class cluster {
     std::vector<takeover> takeovers_;
     time_point names_due_{};
     bool calm_ = true;
-    bool data_was_lost_ = false;
+    std::vector<bool> lost_;  // by chunk
     std::vector<bool> torn_;  // by chunk
 };
 

@@ -112,8 +112,13 @@ bool cluster::take_over(node& replica, bool with_all_data) {
         replica.catch_up(at(before), true);
         replica.loading_until = {};
     } else {
-        data_was_lost_ = true;
         const node& lost = at(before);
+        for (std::size_t i = 0; i < lost_.size(); ++i) {
+            const auto c = static_cast<chunk_index>(i);
+            if (world_.settings.single || lost.sees.owner(c) == before || replica.sees.owner(c) == before ||
+                lost.importing.contains(c))
+                lost_[c] = true;
+        }
         if (replica.source == before && replica.source_log == lost.log_number) {
             for (std::size_t i = replica.position; i < lost.log.size(); ++i) {
                 if (lost.log[i].moved) torn_[world_.keys.chunk_with(lost.log[i].key)] = true;
@@ -134,7 +139,7 @@ bool cluster::take_over(node& replica, bool with_all_data) {
         if (replica.sees.owners()[c] != before && !world_.settings.single) continue;
         word.chunks.push_back(static_cast<chunk_index>(c));
         // It has not heard that the chunk has moved on.
-        if (owner(static_cast<chunk_index>(c)) != before) data_was_lost_ = true;
+        if (owner(static_cast<chunk_index>(c)) != before) lost_[c] = true;
     }
     replica.sees.learn(word);
     has_news_[static_cast<std::size_t>(replica.index())] = true;
@@ -243,7 +248,7 @@ void cluster::finish_migration(chunk_index c, node& from, node& to) {
     ++from.handing_over;
     world_.time.after(world_.random.between(duration{0}, duration{20ms}), [this, c, source = &from, target = &to] {
         --source->handing_over;
-        if (!source->runs()) data_was_lost_ = torn_[c] = true;  // it returns without this news, and accepts writes
+        if (!source->runs()) torn_[c] = true;  // it returns without this news, and accepts writes
         if (!source->runs() || !source->is_primary() || source->sees.owner(c) != source->index()) return;
         source->migrating.erase(c);
         source->announce(c, {.to = target->index(), .done = true, .epoch = target->epoch});
@@ -259,7 +264,7 @@ void cluster::give_up_migration(chunk_index c, node& from, node& to) {
     world_.log([&] { return "chunk " + std::to_string(c) + " stays: a failover came between"; });
     if (from.migrating.erase(c) != 0) from.announce(c, {});
     to.importing.erase(c);
-    data_was_lost_ = torn_[c] = true;  // what had moved already
+    torn_[c] = true;  // what had moved already
 }
 
 }  // namespace valkeyxx::simulation

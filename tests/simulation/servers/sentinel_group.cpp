@@ -76,7 +76,6 @@ bool sentinel_group::fail_over(outcome planned) {
     });
     if (has_leader_ || leader == sentinels_.end() || best_replica() == nullptr) return false;
     has_leader_ = true;
-    elections_.push_back({.announced = scheduler::now(), .ended = std::nullopt});
     (*leader)->announce_election();
     constexpr duration longest_tick = std::chrono::milliseconds{100};
     world_.time.after(world_.random.between(longest_tick, 2 * longest_tick),
@@ -97,7 +96,6 @@ node* sentinel_group::best_replica() const {
 void sentinel_group::end_failover(sentinel& leader, outcome planned) {
     has_leader_ = false;
     if (!leader.runs() || planned == outcome::silence) return;
-    elections_.back().ended = scheduler::now();
     node* const best = planned == outcome::promotion ? best_replica() : nullptr;
     if (best == nullptr || !world_.nodes.promote(*best, false)) return leader.announce_abort();
     best->drop_clients();  // with REPLICAOF, a sentinel sends CLIENT KILL

@@ -12,12 +12,6 @@ namespace valkeyxx::simulation {
 
 inline constexpr std::uint16_t sentinel_port = 26379;
 
-/// A failover that a sentinel has announced.
-struct election {
-    time_point announced;
-    std::optional<time_point> ended;  ///< when it announced the promotion, or that it gives up
-};
-
 /// Empty unless the plan has sentinels. Servers follow a new primary as in a cluster, when its news reaches them.
 class sentinel_group {
   public:
@@ -34,7 +28,6 @@ class sentinel_group {
     /// there is no such sentinel or replica, or one has_leader().
     bool fail_over(outcome planned = outcome::promotion);
     [[nodiscard]] bool has_leader() const noexcept { return has_leader_; }
-    [[nodiscard]] const std::vector<election>& elections() const noexcept { return elections_; }
     /// All end. New ones start at other addresses, with other IDs and epoch 0, and are told of the primary.
     void begin_anew();
     /// The name and the load balancer lead to the sentinels.
@@ -51,7 +44,6 @@ class sentinel_group {
     std::vector<std::unique_ptr<sentinel>> ended_;  // the network still knows them
     configuration newest_;
     time_point next_try_{};
-    std::vector<election> elections_;
     bool has_leader_ = false;
 };
 

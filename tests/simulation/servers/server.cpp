@@ -205,6 +205,11 @@ void answer(world& w, node& n, server_session& s, const std::vector<std::string_
         if (in_vain) s.asked_in_vain = false;
         if (was_tracking && words[0] != "CLIENT") s.tracks_next = false;
     }
+    if (const std::string_view reply = std::string_view{out}.substr(before); reply.starts_with('-')) {
+        w.commands.note_error(reply.substr(1));
+        if (words[0] == "CLIENT" && (c.word(1) == "LIST" || c.word(1) == "KILL") && reply.starts_with("-NOPERM"))
+            w.commands.note_lack_of_client_rights();
+    }
     if (w.on_answer) w.on_answer(c, std::string_view{out}.substr(before));
     w.log([&] {
         std::string line =

@@ -83,7 +83,7 @@ void other_client(call& c) {
         }
         if (other == nullptr) continue;
         const auto age = std::chrono::floor<std::chrono::seconds>(scheduler::now() - other->state().since).count();
-        lines += "id=" + std::to_string(id) + " age=" + std::to_string(age) +
+        lines += "id=" + std::to_string(id) + " addr=" + other->client_address() + " age=" + std::to_string(age) +
                  " flags=" + (other->state().blocked ? "b" : "N") + " qbuf=" + std::to_string(other->unanswered()) +
                  " argv-mem=0 obl=0 oll=0\n";
     }
@@ -150,6 +150,7 @@ void get(call& c) {
 
 // From the start to beyond the end.
 void get_range(call& c) {
+    if (c.number != 0) return get(c);
     executed(c, 0);
     reply::bulk(c.out, c.n.read(c.keys[0]));
 }
@@ -200,7 +201,7 @@ void incr(call& c) {
     std::int64_t n = 0;
     const std::string& value = c.n.read(c.keys[0]);
     std::from_chars(value.data(), value.data() + value.size(), n);
-    n += c.word(0) == "INCRBY" ? std::stoll(std::string{c.word(2)}) : 1;
+    n += c.word(0) == "INCRBY" && c.number == 0 ? std::stoll(std::string{c.word(2)}) : 1;
     c.n.write(c.keys[0], std::to_string(n));
     c.w.reads.wrote(c);
     numbered(c, n);
@@ -334,16 +335,17 @@ constexpr auto known_commands = std::to_array<known_command>({
 
 }  // namespace
 
-// It counts if the node has the slot, whatever the node itself believes: what others take in is lost when they hear of
-// it. A read also counts where ASK has led it.
 void executed(call& c, std::int64_t result) {
     if (c.w.on_run) c.w.on_run(c);
     if (!c.w.commands.known(c.number)) return;
-    const chunk_index chunk = c.keys.empty() ? 0 : c.w.keys.chunk_with(c.keys[0]);
-    const bool reads = !changes_its_key(c.w.commands.of(c.number).what);
-    const bool asked = reads && c.s.asking && c.n.importing.contains(chunk);
-    const bool counts = !c.keys.empty() && (asked || c.w.nodes.owner(chunk) == c.n.index());
-    const auto execution = c.w.commands.executed(c.number, result, counts);
+    const bool counts = !c.keys.empty() && c.w.nodes.has_or_imports(c.n, c.w.keys.chunk_with(c.keys[0]));
+    const auto execution =
+        c.w.commands.executed(c.number, result,
+                              {.when = scheduler::now(),
+                               .by = &c.n,
+                               .counts = counts,
+                               .is_late = c.s.given_up,
+                               .was_reset = c.s.connection != nullptr && c.s.connection->was_reset_by_client()});
     const record& r = c.w.commands.of(c.number);
     if (changes_its_key(r.what)) c.n.note_effect(r.key, execution);
 }
