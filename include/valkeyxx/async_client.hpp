@@ -62,9 +62,8 @@ class scan_operation;
 /// If a callback takes a string result by reference, the client may reuse its memory afterwards: move or copy it.
 ///
 /// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
-/// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key, also
-/// in a failover. Unless they take effect exactly once, they can overtake each other while their slot moves, or if a
-/// server refuses one: see docs/guarantees.md#order.
+/// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key: one
+/// that a later write has overtaken fails instead of running late. See docs/guarantees.md#order.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
 /// docs/errors.md#cancel-a-call. For the executor and allocator of a handler, see docs/async.md.

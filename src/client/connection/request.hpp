@@ -28,7 +28,6 @@
 #include "command_core/table.hpp"
 #include "features/blocking/blocking_call.hpp"
 #include "routing/apart/lease_reason.hpp"
-#include "routing/order/standing.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -54,11 +53,7 @@ struct unread_replies;
 struct caller {
     std::uint32_t once = 0;               ///< how many of its calls are in the once_order
     std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_queue
-    /// The number of its last write that was given up after it was sent. For its reads that replicas may answer.
-    std::uint64_t given_up = 0;
-    std::vector<bool> given_up_slots = {};  ///< of all these writes, by routing::order_key
-    bool given_up_without_record = false;   ///< one of them has none
-    bool has_begun = false;                 ///< it has started commands
+    bool has_begun = false;               ///< it has started commands
 };
 
 /// How recent the topology must be for a request.
@@ -175,7 +170,7 @@ class request : public timed,
         bool may_arrive : 1 = false;        ///< an earlier attempt was on a connection that the client has closed
         bool after_multi : 1 = false;       ///< of its session: the server only queues it
         bool shares_request : 1 = false;    ///< it may be sent together with other calls: see gathered_writes
-        base::flag_set<routing::overtaker> overtakers;            ///< of its order_entry, when it has ended
+        bool was_overtaken : 1 = false;     ///< as its order_entry, when it has ended
         routing::detour detour = routing::detour::none;           ///< whether it passes a large transfer
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
@@ -439,7 +434,7 @@ class request : public timed,
         order.detour = routing::detour::none;
         route.demands.keep_only(demand::own_target);
         order.named = order.may_arrive = order.after_multi = order.follows_write = order.shares_request = false;
-        order.overtakers = {};
+        order.was_overtaken = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = room.began_plain = false;

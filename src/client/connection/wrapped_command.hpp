@@ -54,8 +54,8 @@ class wrapped_command {
 
     enum class next_step : std::uint8_t {
         as_usual,    ///< The error means the same as for any command.
-        start_over,  ///< Another attempt can succeed.
-        in_order,    ///< The same, but not after a later call for its keys: see routing::call_trait::strict.
+        start_over,  ///< Another attempt can succeed, and the error tells a user nothing.
+        retry,       ///< The same, but it is the call's error if a later write has overtaken the call.
         not_run,     ///< The request fails without having run.
     };
     /// Called for each error reply and each refusal.

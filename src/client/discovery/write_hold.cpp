@@ -32,7 +32,7 @@ void write_hold::hold_if_due(io::time_point now) {
     if (primary == leaving_) return;
     engine_.nodes().connection_to(primary);  // it must exist to be closed to plain requests
     mark(primary);
-    engine_.order().release_all_for(primary);  // Reads need not wait behind the writes any more.
+    engine_.order().release_all_for(primary);  // Its writes wait for the successor from now on, and send no probes.
     engine_.exclusive().route_queued_again(primary);
 }
 

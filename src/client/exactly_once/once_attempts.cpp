@@ -100,7 +100,7 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     }
     // An earlier call for several slots may have its record where a proxy does not let this one look.
     if (has_changed || features::is_order_error(error) || (names_others_ && features::is_slot_refusal(error)))
-        return next_step::in_order;
+        return next_step::retry;
     is_refused_ = true;
     // The once_call then sends the call of a pattern without its record.
     const bool skips_record = features::is_of_pattern(call.facts()) && features::is_moving_slot_error(error);

@@ -243,7 +243,7 @@ bool once_call::keep_order(child_request& again, const error& why) const {
     // A write that was given up may have been for another command of a request that is divided.
     const bool may_be_overtaken =
         commands_.size() == 1 || again.has_caller() || engine_.fences().precede(again.facts());
-    return engine_.order().returned(again, request_order::returning::strictly, may_be_overtaken ? &call_ : nullptr);
+    return engine_.order().returned(again, routing::comeback::refused, may_be_overtaken ? &call_ : nullptr);
 }
 
 void once_call::failed(child_request& child, error why) noexcept {

@@ -47,8 +47,7 @@ bool node_status::refused(refusal_scope scope, retry_on retried_by, const error&
     refusals_.note(now);
     retried_by_ = retried_by;
     limit_.end();
-    const bool was_old = std::exchange(is_refusal_old_, false);
-    return (std::exchange(scope_, scope) != scope || was_old) && scope != refusal_scope::keys;
+    return std::exchange(scope_, scope) != scope && scope != refusal_scope::keys;
 }
 
 bool node_status::may_probe(time_point now, bool at_once) const noexcept {

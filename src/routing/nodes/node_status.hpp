@@ -68,9 +68,8 @@ class node_status {
     /// Whether the node is known to serve no keys.
     [[nodiscard]] bool is_down() const noexcept;
     [[nodiscard]] refusal_scope refuses() const noexcept { return scope_; }
-    /// Whether reads may pass the writes that wait for it.
     [[nodiscard]] bool refuses_only_writes() const noexcept {
-        return (scope_ == refusal_scope::writes || scope_ == refusal_scope::some_writes) && !is_refusal_old_;
+        return scope_ == refusal_scope::writes || scope_ == refusal_scope::some_writes;
     }
     /// Whether it is a primary that is about to be replaced: see successor_rule.hpp. This is independent of state().
     [[nodiscard]] bool is_leaving() const noexcept { return leaving_; }
@@ -86,8 +85,6 @@ class node_status {
 
     // --- refusals, and the probe ---
 
-    /// No command has waited since the last refusal, which may have ended long ago.
-    void doubt_refusal() noexcept { is_refusal_old_ = true; }
     /// Returns true if commands that have waited so far may go on now.
     /// @param retried_by  what a command's retry_on needs, to wait for the end of it
     bool refused(refusal_scope scope, retry_on retried_by, const error& why, time_point now);
@@ -152,7 +149,6 @@ class node_status {
     duration latency_{};
     connections open_;
     bool leaving_ = false;
-    bool is_refusal_old_ = false;
     retry_on retried_by_ = retry_on::nothing;
     refusal_scope scope_ = refusal_scope::none;
     probe probe_ = probe::none;

@@ -1,6 +1,8 @@
 #include "routing/order/call_order.hpp"
 
+#include <array>
 #include <cassert>
+#include <utility>
 
 namespace valkeyxx::routing {
 namespace {
@@ -15,28 +17,8 @@ standing in_client(standing s, call_stage stage) noexcept {
     return s;
 }
 
-// It has a record and is still to run. So its caller's later writes for its slot have not run. Nor have later writes
-// with a record for its keys.
-bool holds_back_writes(const standing& s) noexcept {
-    return s.is(call_trait::recorded) && s.is(call_trait::has_not_run) && s.stage >= call_stage::waiting &&
-           !is_overtaken(s);
-}
-
-// Whether it is certain that no later write for the keys of an early read has run.
-bool sees_no_later_write(const call_order::call& read) noexcept {
-    const standing own = read.now();
-    const bool is_strict = own.is(call_trait::strict);
-    if (is_strict && own.overtakers.has(overtaker::call)) return false;
-    // A strict read has a mark if a write shares a key with it. That write may have any caller, and any of those keys.
-    if (!is_strict || !own.overtakers.has(overtaker::call_with_record)) {
-        const auto suffices = [&](const standing& other, const sequence_name& in) {
-            return holds_back_writes(other) && (in.caller != nullptr || (is_strict && may_share_key(own, other, in)));
-        };
-        if (sequences::find(read, nearest::before, suffices) != nullptr) return true;
-        if (own.overtakers.has(overtaker::sibling)) return false;
-    }
-    return own.is(call_trait::names_keys) && sequences::each_key_has_earlier(read, holds_back_writes);
-}
+constexpr std::array until_sent{call_trait::behind_write, call_trait::refused, call_trait::asked,
+                                call_trait::may_have_record};
 
 }  // namespace
 
@@ -46,16 +28,15 @@ void call_order::enrol(call& c, std::uint64_t number, std::span<const claim> cla
     sequences_.leave(c);
     standing next = c.now();
     // These say what has happened to the call, which stays true in other sequences.
-    for (const auto kept : {call_trait::strict, call_trait::has_not_run, call_trait::behind_write}) {
-        if (next.traits.has(kept)) traits.add(kept);
-    }
+    for (const auto kept : until_sent) traits.set(kept, next.is(kept));
+    traits.set(call_trait::overtaken, c.is_overtaken());
     next.traits = traits;
     sequences::set_standing(c, next);
     sequences_.join(c, number, claims);
 }
 
 void call_order::leave(call& c) noexcept {
-    if (c.awaits_verdict()) --without_verdict_;
+    if (c.has_returned()) --returned_;
     wake_followers(c);
     c.follower_hook::unlink();
     c.woken_hook::unlink();
@@ -64,9 +45,9 @@ void call_order::leave(call& c) noexcept {
 
 void call_order::change(call& c, const standing& next) noexcept {
     if (next.code() == c.now().code()) return;
-    if (c.awaits_verdict()) --without_verdict_;
+    if (c.has_returned()) --returned_;
     sequences::set_standing(c, next);
-    if (c.awaits_verdict()) ++without_verdict_;
+    if (c.has_returned()) ++returned_;
     wake_followers(c);
 }
 
@@ -81,12 +62,8 @@ bool call_order::may_send(call& c, const intent& next) noexcept {
         is_at(c, call_stage::sent, next.way);
         return true;
     }
-    // Calls that may pass the earlier one may pass this one, too, unless only it keeps them behind a record. It stays
-    // so until it is sent. Otherwise each attempt of the first call would change all that follow.
     const standing& other = earlier->now();
-    const bool follows_aside = other.stage == call_stage::aside && next.records == behind_records::follows;
-    standing waiting =
-        in_client(own, follows_aside || own.stage == call_stage::aside ? call_stage::aside : call_stage::waiting);
+    standing waiting = in_client(own, call_stage::waiting);
     if (own.is(call_trait::reads) && (!other.is(call_trait::reads) || other.is(call_trait::behind_write)))
         waiting.traits.add(call_trait::behind_write);
     change(c, waiting);
@@ -94,13 +71,11 @@ bool call_order::may_send(call& c, const intent& next) noexcept {
     return false;
 }
 
-void call_order::waits(call& c, bool is_aside) noexcept {
-    const call_stage stage = is_aside ? call_stage::aside : call_stage::waiting;
+void call_order::waits(call& c) noexcept {
     if (c.awaits_verdict()) {
-        c.after_verdict_ = stage;
         wake(c);
     } else {
-        change(c, in_client(c.now(), stage));
+        change(c, in_client(c.now(), call_stage::waiting));
     }
 }
 
@@ -109,90 +84,66 @@ void call_order::is_at(call& c, call_stage stage, way_to_node way) noexcept {
     next.stage = stage;
     next.node = way.node;
     next.way = way.kind;
-    for (const auto over : {call_trait::strict, call_trait::has_not_run, call_trait::behind_write})
-        next.traits.remove(over);
-    // Writes of other callers have overtaken only its last attempt.
-    if (c.now().stage != call_stage::sent || c.now().node != way.node) {
-        next.overtakers.remove(overtaker::call);
-        next.overtakers.remove(overtaker::call_with_record);
-    }
+    for (const auto over : until_sent) next.traits.remove(over);
     c.follower_hook::unlink();
     change(c, next);
 }
 
 // --- after it was sent ---
 
-void call_order::returned(call& c, bool is_strict, bool has_not_run) noexcept {
+// `SET k 1; SET k 2` wait in the pause of a failover, and the second times out. If the first then gets MOVED, so does
+// the second, unless the slot comes back. So the first goes on, but fails if it is refused once more.
+void call_order::returned(call& c, comeback why, bool may_have_run) noexcept {
     standing next = in_client(c.now(), call_stage::returned);
-    next.traits.set(call_trait::strict, is_strict);
-    next.traits.set(call_trait::has_not_run, has_not_run);
-    c.after_verdict_ = call_stage::waiting;
+    next.traits.set(call_trait::refused, why != comeback::lost);
+    next.traits.set(call_trait::asked, why == comeback::asked);
+    next.traits.set(call_trait::may_have_record, may_have_run && next.is(call_trait::recorded));
+    if (why != comeback::lost && std::exchange(c.was_spared_, false)) {
+        next.traits.add(call_trait::overtaken);
+    } else if (why >= comeback::redirected) {
+        c.was_spared_ = next.traits.take(call_trait::overtaken);
+    }
     change(c, next);
 }
 
-void call_order::overtakes(const call& c, outcome how) noexcept {
-    const bool also_sent = how != outcome::has_run;
-    if (!also_sent && without_verdict_ == 0) return;
-    const bool has_record = c.now().is(call_trait::recorded);
-    if (how != outcome::given_up_by_key)
-        mark_earlier(c, has_record ? overtaker::sibling_with_record : overtaker::sibling, also_sent);
-    mark_earlier(c, has_record ? overtaker::call_with_record : overtaker::call, also_sent);
-}
-
-// A call that has the mark is not found again.
-void call_order::mark_earlier(const call& c, overtaker mark, bool also_sent) noexcept {
-    const bool is_of_caller = mark == overtaker::sibling || mark == overtaker::sibling_with_record;
-    const auto lacks_mark = [&](const standing& other, const sequence_name& in) {
-        const bool is_sent = also_sent && other.stage == call_stage::sent;
-        if (other.overtakers.has(mark) || (!is_sent && other.stage < call_stage::returned)) return false;
-        if (is_of_caller) return in.caller != nullptr;
-        return (is_sent || other.is(call_trait::strict)) && may_share_key(c.now(), other, in);
+void call_order::may_have_run(const call& c, bool is_repeated) noexcept {
+    const auto is_passed = [&](const standing& other, const sequence_name& in) {
+        return !other.is(call_trait::overtaken) && overtakes(c.now(), is_repeated, other, in);
     };
-    while (sequences::member* const found = sequences::find(c, nearest::before, lacks_mark)) {
-        auto& earlier = static_cast<call&>(*found);
-        standing next = earlier.now();
-        next.overtakers.add(mark);
-        change(earlier, next);
-        if (earlier.awaits_verdict()) wake(earlier);
-    }
+    while (sequences::member* const found = sequences::find(c, nearest::before, is_passed))
+        set_overtaken(static_cast<call&>(*found), true);
 }
 
 bool call_order::has_run_early(call& read) noexcept {
-    if (without_verdict_ == 0) return false;
-    const auto is_to_run = [](const standing& s) { return s.stage >= call_stage::returned && !is_overtaken(s); };
-    const auto is_strict = [&](const standing& other, const sequence_name& in) {
-        return is_to_run(other) && other.is(call_trait::strict) && may_share_key(read.now(), other, in);
+    const auto is_to_run = [&](const standing& other, const sequence_name& in) {
+        const bool has_failed = other.is(call_trait::overtaken) && !other.is(call_trait::may_have_record);
+        return other.stage >= call_stage::returned && !has_failed && must_follow(read.now(), other, in);
     };
-    const auto is_sibling = [&](const standing& other, const sequence_name& in) {
-        return is_to_run(other) && in.caller != nullptr;
-    };
-    const bool follows_strict = sequences::find(read, nearest::before, is_strict) != nullptr;
-    if (!follows_strict && sequences::find(read, nearest::before, is_sibling) == nullptr) return false;
+    if (returned_ == 0 || sequences::find(read, nearest::before, is_to_run) == nullptr) return false;
     standing next = in_client(read.now(), call_stage::early);
-    next.traits.set(call_trait::strict, follows_strict);
     next.traits.add(call_trait::behind_write);
-    read.after_verdict_ = call_stage::waiting;
     change(read, next);
     return true;
 }
 
-void call_order::set_overtakers(call& c, base::flag_set<overtaker> all) noexcept {
+void call_order::set_overtaken(call& c, bool is_overtaken) noexcept {
     standing next = c.now();
-    next.overtakers = all;
+    next.traits.set(call_trait::overtaken, is_overtaken);
     change(c, next);
+    if (is_overtaken && next.stage >= call_stage::waiting) wake(c);
 }
 
 // An early read keeps the calls before it waiting, since its own verdict may end them. Each waits for the next call
 // without a verdict, so that a verdict wakes only one.
 auto call_order::judge(call& c) noexcept -> verdict {
     assert(c.awaits_verdict());
-    if (is_overtaken(c.now())) {
-        const verdict found = c.now().stage == call_stage::early ? judge_overtaken_read(c) : verdict::overtaken;
-        if (found != verdict::goes_on) return found;
-    }
+    if (c.is_overtaken()) return c.now().stage == call_stage::early ? judge_overtaken_read(c) : verdict::overtaken;
     const auto is_early = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::early; };
     const auto is_open = [](const standing& s, const auto& /*in*/) { return s.stage >= call_stage::returned; };
-    const auto is_sent = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::sent; };
+    // New calls wait behind this one, so these become fewer. That would not be so with reads that may pass it.
+    const auto is_sent = [&c](const standing& s, const sequence_name& in) {
+        return s.stage == call_stage::sent && !are_unrelated_reads(s, c.now(), in);
+    };
     auto* const later = sequences::find(c, nearest::after, is_early) != nullptr
                             ? sequences::find(c, nearest::after, is_open)
                             : sequences::find(c, nearest::last_after, is_sent);
@@ -201,20 +152,19 @@ auto call_order::judge(call& c) noexcept -> verdict {
         return verdict::open;
     }
     c.follower_hook::unlink();
-    change(c, in_client(c.now(), c.after_verdict_));
+    change(c, in_client(c.now(), call_stage::waiting));
     return verdict::goes_on;
 }
 
-// A second run could see the later write. The first reply is right if the calls before the read never run.
+// In `SET a 1; MGET a b; SET b 2`, only the first is refused. A second MGET would see the 2. So its first reply counts,
+// and `SET a 1` must not run any more. If that has a record, an attempt without a reply may have run after the MGET.
 auto call_order::judge_overtaken_read(call& read) noexcept -> verdict {
-    if (sees_no_later_write(read)) return verdict::goes_on;
-    overtakes(read, outcome::has_run);
-    const auto may_still_run = [](const standing& other, const sequence_name& in) {
-        const bool has_failed = is_overtaken(other) && other.is(call_trait::has_not_run);
-        return in.caller != nullptr && other.is(call_trait::recorded) && other.stage >= call_stage::waiting &&
-               !has_failed;
+    may_have_run(read);
+    const auto may_have_missed = [&](const standing& other, const sequence_name& in) {
+        return other.is(call_trait::may_have_record) && must_follow(read.now(), other, in);
     };
-    return sequences::find(read, nearest::before, may_still_run) != nullptr ? verdict::in_doubt : verdict::first_reply;
+    return sequences::find(read, nearest::before, may_have_missed) != nullptr ? verdict::in_doubt
+                                                                              : verdict::first_reply;
 }
 
 // --- calls that may be able to go on ---

@@ -36,13 +36,16 @@ class call_order {
     /// Must leave() before it is destroyed.
     class call : public sequences::member, public follower_hook, public woken_hook {
       public:
+        /// Whether later calls may still be on their way, although it is not.
+        [[nodiscard]] bool has_returned() const noexcept { return now().stage >= call_stage::returned; }
+        [[nodiscard]] bool is_overtaken() const noexcept { return now().is(call_trait::overtaken); }
         /// Whether judge() has to be called before it goes on.
-        [[nodiscard]] bool awaits_verdict() const noexcept { return now().stage >= call_stage::returned; }
+        [[nodiscard]] bool awaits_verdict() const noexcept { return has_returned() || is_overtaken(); }
 
       private:
         friend class call_order;
         followers followers_;
-        call_stage after_verdict_ = call_stage::waiting;
+        bool was_spared_ = false;  // see returned()
     };
 
     /// Enters the call into the sequences that it claims, and takes it out of all others. A new call is `waiting`; any
@@ -56,27 +59,21 @@ class call_order {
 
     /// True: it counts as sent. False: it waits, and will be woken. Requires !awaits_verdict().
     [[nodiscard]] bool may_send(call& c, const intent& next) noexcept;
-    /// It waits for something that is no call. @param is_aside  see call_stage::aside
-    void waits(call& c, bool is_aside) noexcept;
+    /// It waits for something that is no call.
+    void waits(call& c) noexcept;
     /// @param stage  `sent`, `confirming` or `queued`
     void is_at(call& c, call_stage stage, way_to_node way) noexcept;
 
     // --- after it was sent ---
 
-    /// It will be sent again. @param has_not_run  no attempt has
-    void returned(call& c, bool is_strict, bool has_not_run) noexcept;
-    enum class outcome : std::uint8_t {
-        has_run,          ///< it has a reply, or its connection has ended
-        given_up,         ///< it may still run, also before earlier calls that have no reply yet
-        given_up_by_key,  ///< the same, but the order of its caller does not matter
-    };
-    /// The call is a write, or a read that cannot run again. It has overtaken the earlier calls that have returned.
-    void overtakes(const call& c, outcome how) noexcept;
+    /// It will be sent again. @param may_have_run  an earlier attempt
+    void returned(call& c, comeback why, bool may_have_run) noexcept;
+    /// The call may have run, and is a write or cannot run again. See routing::overtakes().
+    void may_have_run(const call& c, bool is_repeated = false) noexcept;
     /// A read has its reply. True: it has run too early, and awaits_verdict().
     [[nodiscard]] bool has_run_early(call& read) noexcept;
-    /// Replaces what overtakes() has noted in the call.
-    void set_overtakers(call& c, base::flag_set<overtaker> all) noexcept;
-    [[nodiscard]] bool has_calls_without_verdict() const noexcept { return without_verdict_ != 0; }
+    void set_overtaken(call& c, bool is_overtaken) noexcept;
+    [[nodiscard]] bool has_returned_calls() const noexcept { return returned_ != 0; }
 
     enum class verdict : std::uint8_t {
         open,         ///< later calls are still on their way; it will be woken
@@ -103,14 +100,13 @@ class call_order {
     void change(call& c, const standing& next) noexcept;
     void wake_followers(call& c) noexcept;
     static void follow(call& c, sequences::member& other) noexcept;
-    void mark_earlier(const call& c, overtaker mark, bool also_sent) noexcept;
     [[nodiscard]] verdict judge_overtaken_read(call& read) noexcept;
 
     sequences sequences_;
     boost::intrusive::multiset<call, boost::intrusive::base_hook<woken_hook>, boost::intrusive::compare<by_number>,
                                no_size>
         woken_;
-    std::size_t without_verdict_ = 0;
+    std::size_t returned_ = 0;
 };
 
 }  // namespace valkeyxx::routing

@@ -3,16 +3,9 @@
 namespace valkeyxx::routing {
 namespace {
 
-bool obeys_waiting(const standing& call, const intent& next, const standing& earlier) noexcept {
-    if (next.passes_writes && (!earlier.is(call_trait::reads) || earlier.is(call_trait::behind_write))) return false;
-    if (earlier.stage != call_stage::aside || next.follows_write) return true;
-    if (earlier.is(call_trait::strict) && !call.is(call_trait::reads)) return true;
-    return earlier.is(call_trait::recorded) &&
-           (call.is(call_trait::recorded) || next.records != behind_records::follows);
-}
-
 // The server runs a call with a record only after those that it names. Any other call could run before their repeats.
-// A read of one slot need not wait: if it runs too early, it runs again.
+// In `INCR n (exactly once); EXPIRE n 60`, the INCR would fail if it got NOSCRIPT. A read of one slot need not wait: if
+// it runs too early, it runs again.
 bool awaits_record(const standing& call, const intent& next, const standing& earlier,
                    const sequence_name& in) noexcept {
     if (in.caller != nullptr)
@@ -23,19 +16,18 @@ bool awaits_record(const standing& call, const intent& next, const standing& ear
 }
 
 bool obeys_sent(const standing& call, const intent& next, const standing& earlier, const sequence_name& in) noexcept {
-    if (earlier.way == way_kind::alone)
-        return in.caller != nullptr || !call.is(call_trait::reads) || !earlier.is(call_trait::reads);
-    if (earlier.node != next.way.node || earlier.way != next.way.kind) return true;
-    return earlier.stage == call_stage::sent && earlier.is(call_trait::recorded) &&
-           awaits_record(call, next, earlier, in);
+    if (earlier.way == way_kind::alone || earlier.node != next.way.node || earlier.way != next.way.kind) return true;
+    if (earlier.stage != call_stage::sent) return false;
+    // After NOREPLICAS for `SET k 1`, each `GET k` would be sent again with each attempt of the SET.
+    if (next.doubts_writes && !earlier.is(call_trait::reads)) return true;
+    return earlier.is(call_trait::recorded) && awaits_record(call, next, earlier, in);
 }
 
-// If the replicas do not confirm it, a call with a record is sent again.
-bool obeys_confirming(const standing& call, const intent& next, const standing& earlier,
-                      const sequence_name& in) noexcept {
-    if (!earlier.is(call_trait::recorded)) return false;
-    if (call.is(call_trait::recorded)) return (in.caller != nullptr || in.is_of_key()) && earlier.node != next.way.node;
-    return in.is_of_key() && next.awaits_replicas;
+// If the replicas do not confirm it, a call may be sent again. So after a failover, `GET n` does not go to the
+// new primary while `INCR n` still waits at the former one.
+bool obeys_confirming(const intent& next, const standing& earlier, const sequence_name& in) noexcept {
+    if (earlier.node != next.way.node) return earlier.is(call_trait::recorded) || earlier.is(call_trait::repeatable);
+    return earlier.is(call_trait::recorded) && in.is_of_key() && next.awaits_replicas;
 }
 
 }  // namespace
@@ -53,41 +45,38 @@ void claims_of(const call_reach& call, std::vector<claim>& into) {
         if (!spans) into.push_back({.name = {.caller = call.caller, .of = call.slot}});
         if (call.one_shard) into.push_back({.name = {.caller = call.caller, .of = every_slot}, .is_full = spans});
     }
+    for (const key_id key : call.keys)
+        into.push_back({.name = {.caller = call.among_calls ? nullptr : call.caller, .of = key}});
     if (!call.among_calls) return;
-    for (const key_id key : call.keys) into.push_back({.name = {.of = key}});
     // Without a cluster, the keys of a command for one slot are only unknown if a part of it has none.
-    const bool reaches_further = spans || call.keys.empty() || (!call.names_keys && !call.one_shard);
-    into.push_back(
-        {.name = {.of = call.one_shard ? every_slot : call.slot}, .is_full = reaches_further && !call.is_shared});
+    const bool reaches_further = !call.names_keys && (spans || call.keys.empty() || !call.one_shard);
+    into.push_back({.name = {.of = call.one_shard ? every_slot : call.slot}, .is_full = reaches_further});
+}
+
+// `GET a` need not follow an `MGET a b` that has got TRYAGAIN. But the reads of a key that wait behind a write form a
+// chain, so that an attempt of the write wakes only the first.
+bool are_unrelated_reads(const standing& call, const standing& earlier, const sequence_name& in) noexcept {
+    return call.is(call_trait::reads) && earlier.is(call_trait::reads) && in.caller == nullptr &&
+           !(in.is_of_key() && earlier.is(call_trait::behind_write));
 }
 
 bool must_wait(const standing& call, const intent& next, const standing& earlier, const sequence_name& in) noexcept {
-    switch (earlier.stage) {
-        case call_stage::sent:
-        case call_stage::queued:
-            return obeys_sent(call, next, earlier, in);
-        case call_stage::confirming:
-            return obeys_confirming(call, next, earlier, in);
-        case call_stage::waiting:
-        case call_stage::aside:
-            return in.caller != nullptr || obeys_waiting(call, next, earlier);
-        case call_stage::returned:
-        case call_stage::early:
-            break;
-    }
-    return true;
+    if (are_unrelated_reads(call, earlier, in)) return false;
+    if (earlier.stage == call_stage::confirming) return obeys_confirming(next, earlier, in);
+    return earlier.stage >= call_stage::waiting || obeys_sent(call, next, earlier, in);
 }
 
-bool may_share_key(const standing& a, const standing& b, const sequence_name& in) noexcept {
-    return in.caller == nullptr && (in.is_of_key() || !a.is(call_trait::names_keys) || !b.is(call_trait::names_keys));
+// In the pipeline `SET {u}a 1; SET {u}b 2`, only the first may get ASK. The two keys are at different nodes then.
+bool must_follow(const standing& call, const standing& earlier, const sequence_name& in) noexcept {
+    return !are_unrelated_reads(call, earlier, in) && (in.is_of_key() || !earlier.is(call_trait::asked));
 }
 
-// A write with a record does not run before the earlier calls that have one. Other writes of a caller wait for these.
-bool is_overtaken(const standing& call) noexcept {
-    if (call.is(call_trait::strict) && call.overtakers.has(overtaker::call)) return true;
-    if (call.is(call_trait::recorded)) return false;
-    return call.overtakers.has(overtaker::sibling) || call.overtakers.has(overtaker::sibling_with_record) ||
-           (call.is(call_trait::strict) && call.overtakers.has(overtaker::call_with_record));
+bool overtakes(const standing& call, bool is_repeated, const standing& earlier, const sequence_name& in) noexcept {
+    if (earlier.stage == call_stage::confirming || !must_follow(call, earlier, in)) return false;
+    // The server does not run a call with a record before the earlier calls that have one, and never runs it again.
+    if (call.is(call_trait::recorded)) return !earlier.is(call_trait::recorded);
+    // If the repeatable `SET k 1; SET k 2` lose their replies, both are sent again, and the key ends with 2.
+    return !is_repeated || !earlier.is(call_trait::repeatable) || earlier.is(call_trait::refused);
 }
 
 }  // namespace valkeyxx::routing

@@ -113,18 +113,6 @@ class sequences {
         return best;
     }
 
-    /// Whether each key of `m` has an earlier member for which `test(standing)` holds.
-    template <class Test>
-    [[nodiscard]] static bool each_key_has_earlier(const member& m, Test test) noexcept {
-        for (const link& own : m.links_) {
-            bool has_one = !own.in->name.is_of_key();
-            const auto use = [&has_one](const member& /*other*/) { has_one = true; };
-            if (!has_one) search(own.in->full, own, nearest::before, test, use);
-            if (!has_one) return false;
-        }
-        return true;
-    }
-
   private:
     struct sequence {
         sequence_name name;

@@ -14,7 +14,6 @@ enum class call_stage : std::uint8_t {
     confirming,  ///< it has its reply, and waits for replicas
     queued,      ///< it waits for room at a node, where calls keep their order
     waiting,     ///< it waits for its node, for a time, or for another call
-    aside,       ///< the same, for a reason that does not concern other callers, such as TRYAGAIN
     returned,    ///< it was sent and will be sent again, and later calls may still be on their way
     early,       ///< it is a read that has run before a call that has returned
 };
@@ -32,23 +31,28 @@ struct way_to_node {
     way_kind kind = way_kind::shared;
 };
 
-enum class call_trait : std::uint8_t {
-    reads = 1,           ///< it changes nothing, and has no record
-    recorded = 2,        ///< it has a record, so the server keeps its order with other such calls
-    confirmed = 4,       ///< it waits for replicas after its reply
-    spans_slots = 8,     ///< see order_key.hpp
-    names_keys = 16,     ///< all its keys are known
-    has_not_run = 32,    ///< it has returned, and none of its attempts has run
-    strict = 64,         ///< it has returned, and must not run after a later write of any caller
-    behind_write = 128,  ///< it waits behind a write
+/// Why a call that was on its way has to be sent again.
+enum class comeback : std::uint8_t {
+    lost,        ///< it has no reply, or no confirmation; or it was taken back before it was written
+    refused,     ///< the server has not run it
+    redirected,  ///< the same, since its slot has another primary
+    asked,       ///< the same, since its key has moved. The node still serves other keys of the slot
 };
 
-/// Which later writes may have run before the next attempt of a call.
-enum class overtaker : std::uint8_t {
-    sibling = 1,  ///< one of its own caller
-    sibling_with_record = 2,
-    call = 4,  ///< one of the client, for the same key
-    call_with_record = 8,
+enum class call_trait : std::uint16_t {
+    // These are fixed.
+    reads = 1,        ///< it changes nothing, and has no record
+    recorded = 2,     ///< it has a record, so the server keeps its order with other such calls
+    confirmed = 4,    ///< it waits for replicas after its reply
+    spans_slots = 8,  ///< see order_key.hpp
+    repeatable = 16,  ///< it is a write that is sent again after a lost reply
+    // These hold until it is sent again.
+    behind_write = 32,      ///< it is a read that waits behind a write
+    refused = 64,           ///< the server has not run its last attempt
+    asked = 128,            ///< see comeback::asked
+    may_have_record = 256,  ///< it has a record, and an earlier attempt may have run
+    // This one stays.
+    overtaken = 512,  ///< a later write may have run, so it must not be sent any more
 };
 
 struct standing {
@@ -56,7 +60,6 @@ struct standing {
     way_kind way = way_kind::shared;
     call_stage stage = call_stage::waiting;
     base::flag_set<call_trait> traits{};
-    base::flag_set<overtaker> overtakers{};
 
     [[nodiscard]] bool is(call_trait t) const noexcept { return traits.has(t); }
     /// Equal only for equal standings.

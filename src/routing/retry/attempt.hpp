@@ -1,7 +1,8 @@
 // Decides the next step of one command: where to send it, and what to do after an error or a lost connection.
 //
 // Uses no sockets, clocks or threads. The engine performs each `step` and reports the result. Synchronous and
-// asynchronous clients share this code, so a redirect has the same effect in both.
+// asynchronous clients share this code, so a redirect has the same effect in both. recovery.cpp has the steps that
+// follow an error or a loss.
 //
 //   attempt a{{.route = key_route::slot, .slot = 866, .repeatable = true}};
 //   step s = a.start(router, policy);                          // send to the slot's primary
@@ -55,7 +56,7 @@ struct step {
     /// also request a new topology, without waiting for it. With `send`: a node has reported a change, which the router
     /// has applied
     bool refresh = false;
-    bool own_reason = false;   ///< wait: the reason concerns only this command; later ones for the slot need not wait
+    bool own_reason = false;   ///< wait: the reason concerns only this command; it does not wait for its node
     bool reading = false;      ///< send: on the connection for reads from replicas (after READONLY)
     bool apart = false;        ///< send: on an exclusive connection, since it may be the reason why connections end
     bool lost_script = false;  ///< send: to the same node again, which has lost the script of the command
@@ -109,7 +110,7 @@ struct subject {
 /// What is known about a command whose connection has ended before the reply.
 struct loss {
     bool sent = false;        ///< all its bytes had been passed to the socket
-    bool repeatable = true;   ///< the commands that were sent with it allow another run, too: see repeat_rule.hpp
+    bool overtaken = false;   ///< a later write for its keys may have run
     bool on_its_way = false;  ///< a write that may still arrive: it was not the server that closed the connection
     bool cut_off = false;     ///< the server closed the connection after it had received a part of the command
     bool served = true;       ///< the server had answered something else on that connection
@@ -206,6 +207,7 @@ class attempt {
 
     /// It has turned out that a second run is harmless.
     void allow_repeat() noexcept { subject_.repeatable = true; }
+    [[nodiscard]] bool is_repeatable() const noexcept { return subject_.repeatable; }
     /// This attempt waits for later events (XREAD ... $), and another one would miss some.
     void reads_from_now() noexcept { so_far_.from_now = true; }
 
@@ -241,8 +243,6 @@ class attempt {
     [[nodiscard]] bool is_ordered() const noexcept {
         return ordered_by() != no_slot && !subject_.reads && !subject_.apart;
     }
-    /// Whether its last step has led to a connection for reads from replicas.
-    [[nodiscard]] bool is_at_reader() const noexcept { return so_far_.reading; }
     /// Whether it keeps its order with other messages, and not with the commands for a slot.
     [[nodiscard]] bool publishes() const noexcept { return subject_.publishes; }
     /// Requires publishes(). Messages with the same result go to the same node. It is at most `slot_count`.
@@ -270,6 +270,9 @@ class attempt {
   private:
     static constexpr std::uint8_t cuts_of_a_culprit = 3;
 
+    static step finish(verdict how, bool refresh = false) noexcept {
+        return {.act = action::finish, .how = how, .refresh = refresh};
+    }
     step start_elsewhere(router& routes, const retry_policy& policy) noexcept;
     [[nodiscard]] read_from readers(const retry_policy& policy) const noexcept;
     step refuse_redirect(const redirect& r, router& routes) const;

@@ -1,4 +1,4 @@
-// Reads pass the writes that wait for a node only while it is known to refuse them.
+// While a node refuses writes, reads wait only behind the writes for their keys.
 #include "scenarios/support/scenario.hpp"
 
 namespace valkeyxx::scenarios::refusal_test {
@@ -38,13 +38,11 @@ SCENARIO_FOR(an_old_refusal, lets_no_read_pass_a_write_that_waits_for_a_look_up,
     EXPECT_EQ(call(c, get("b")).value(), std::string(static_cast<std::size_t>(writes), 'x'));
 }
 
-SCENARIO(an_old_refusal, that_lasts_delays_a_read_by_one_round_trip) {
+SCENARIO(an_old_refusal, that_lasts_delays_no_read_of_another_key) {
     const auto first = start(c, set("b", "created"));
     const auto second = start(c, set("b", "paid"));
-    const auto read = start(c, get("b"));
-    EXPECT_EQ(ending_of(read.get()), "ok");
-    EXPECT_LE(read.took(), 3 * round_trip);
-    for (int i = 0; i < 1000; ++i) ASSERT_LE(start(c, get("b")).took(), round_trip);
+    EXPECT_EQ(ending_of(call(c, get("b").within(1s))), "timed_out, not run");
+    for (int i = 0; i < 1000; ++i) ASSERT_LE(start(c, get("{b}other")).took(), round_trip);
     EXPECT_EQ(ending_of(first.get()), "timed_out, not run");
     EXPECT_EQ(ending_of(second.get()), "timed_out, not run");
 }
@@ -64,20 +62,23 @@ SCENARIO(refused_writes, in_a_transaction_do_not_keep_reads_from_each_new_connec
     write.add(incr("k"));
     const auto refused = start(c, write);
     for (int i = 0; i < 10; ++i) {
-        EXPECT_EQ(ending_of(call(c, get("k").within(600ms))), "ok");
+        EXPECT_EQ(ending_of(call(c, get("other").within(600ms))), "ok");
         pass(70ms);
     }
     EXPECT_FALSE(refused.get().has_value());
 }
 
-SCENARIO(refused_writes, with_and_without_records_let_reads_pass) {
+SCENARIO(refused_writes, with_and_without_records_let_reads_of_other_keys_pass) {
     call(c, set("k", "1").exactly_once()).value();
     refuse();
     const auto with_record = start(c, set("k", "2").exactly_once());
     const auto without = start(c, incr("k"));
     pass(100ms);
-    EXPECT_EQ(ending_of(call(c, get("k").within(1s))), "ok");
+    EXPECT_EQ(ending_of(call(c, get("other").within(1s))), "ok");
+    const auto read = start(c, get("k"));
+    pass(100ms);
     servers.primary().node().trouble = {};
+    EXPECT_EQ(read.get().value(), "3");
     EXPECT_EQ(ending_of(with_record.get()), "ok");
     EXPECT_EQ(without.get().value(), 3);
 }

@@ -58,7 +58,7 @@ SCENARIO_FOR(election, sends_each_kind_of_write_to_the_new_primary, const char* 
     transaction t;
     t.add(incr("k"));
     const auto together = start(c, t);
-    EXPECT_EQ(ending_of(call(c, get("k"))), "ok");
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
     EXPECT_EQ(ending_of(call(c, raw("PING"))), "ok");
     pass(1s);
     promote();
@@ -91,7 +91,7 @@ SCENARIO_FOR(election, does_not_hold_a_read_that_has_waited_with_a_write_for_the
     EXPECT_EQ(next.value_of("k"), "0ab");
 }
 
-SCENARIO(election, keeps_the_order_of_writes_and_of_reads_behind_them_in_a_pipeline) {
+SCENARIO(election, keeps_the_order_of_writes_and_of_reads_behind_them) {
     config shared = servers.settings();
     shared.shared_sentinels = std::make_shared<sentinel_link>(shared);
     async_client c{shared};
@@ -102,8 +102,10 @@ SCENARIO(election, keeps_the_order_of_writes_and_of_reads_behind_them_in_a_pipel
     calls.add(set("k", "v"));
     const auto read = calls.add(get("k"));
     const auto done = start(c, calls);
-    EXPECT_EQ(call(c, get("k")).value(), std::nullopt);
+    const auto separate = start(c, get("k"));
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
     promote();
+    EXPECT_EQ(separate.get().value(), "v");
     done.get().throw_first_error();
     EXPECT_EQ(done.get()[read].value(), "v");
     keys.emplace_back("k");
@@ -116,7 +118,7 @@ SCENARIO(election, holds_commands_without_keys_and_fails_those_that_name_the_old
     const auto published = start(c, publish("news", "x"));
     const auto everywhere = start(c, raw("INCR", "k"), on_all_primaries());
     const auto named = start(c, raw("INCR", "k"), on_default_node());
-    EXPECT_EQ(ending_of(call(c, get("k"))), "ok");
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
     promote();
     EXPECT_EQ(ending_of(published.get()), "ok");
     EXPECT_EQ(ending_of(everywhere.get()), "ok");
@@ -189,7 +191,7 @@ SCENARIO(election, leaves_room_for_reads) {
     announce_to(c);
     std::vector<pending_number> writes;
     for (int i = 0; i < 20; ++i) writes.push_back(start(c, incr("k")));
-    const auto read = start(c, get("k"));
+    const auto read = start(c, get("other"));
     EXPECT_EQ(ending_of(read.get()), "ok");
     EXPECT_EQ(read.took(), round_trip);
     EXPECT_EQ(ending_of(writes.back().get()), "queue_full, not run");

@@ -89,10 +89,7 @@ SCENARIO_FOR(shared_call, writes_keep_their_order_after_a_refusal, bool is_movin
     }
     for (const auto& write : writes) EXPECT_EQ(ending_of(write.get()), "ok");
     EXPECT_EQ(call(c, get("b")).value(), "8");
-    for (std::size_t i = 0; i < reads.size(); ++i) {
-        // A read passes the writes that wait for their slot.
-        EXPECT_EQ(reads[i].get().value(), is_moving ? "old" : std::to_string(3 * i + 2));
-    }
+    for (std::size_t i = 0; i < reads.size(); ++i) EXPECT_EQ(reads[i].get().value(), std::to_string(3 * i + 2));
 }
 
 SCENARIO_FOR(shared_call, pipeline_for_several_slots_keeps_its_order_with_later_calls, int fault, 0, 1, 2) {

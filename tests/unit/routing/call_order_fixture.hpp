@@ -16,6 +16,7 @@ struct description {
     order_key slot = 1;
     std::vector<call_trait> traits{};
     bool one_shard = false;
+    bool among_calls = true;
 };
 
 class calls {
@@ -34,13 +35,12 @@ class calls {
         for (const std::string_view key : call.keys) keys.push_back(id_of_key(key, 1));
         base::flag_set<call_trait> traits;
         for (const call_trait each : call.traits) traits.add(each);
-        traits.set(call_trait::names_keys, !keys.empty());
         traits.set(call_trait::spans_slots, call.slot == every_slot);
         std::vector<claim> claims;
         claims_of({.caller = call.caller,
                    .slot = call.slot,
                    .one_shard = call.one_shard,
-                   .among_calls = true,
+                   .among_calls = call.among_calls,
                    .keys = keys,
                    .names_keys = !keys.empty()},
                   claims);

@@ -17,7 +17,7 @@ namespace {
 
 using call = call_order::call;
 
-// Two nodes, of which one serves all keys. Each refusal is strict, so no call may run after a later write.
+// Two nodes, of which one serves all keys.
 class model : public call_order_fixture::calls {
   public:
     model(std::uint64_t seed, std::size_t size) : random_{seed}, size_{size} {}
@@ -86,7 +86,7 @@ class model : public call_order_fixture::calls {
         const bool is_refused = node != primary_ || refusals_ != 0;
         if (node == primary_ && is_refused) --refusals_;
         if (is_refused) {
-            order.returned(c, true, false);
+            order.returned(c, node != primary_ ? comeback::redirected : comeback::refused, false);
             order.wake(c);
         } else {
             execute(c);
@@ -104,7 +104,7 @@ class model : public call_order_fixture::calls {
             EXPECT_LT(last_read_.at(key), c.number()) << "a later read has missed it";
             last_write_.at(key) = c.number();
         }
-        if (!own.reads) order.overtakes(c, call_order::outcome::has_run);
+        if (!own.reads) order.may_have_run(c);
         if (own.reads && order.has_run_early(c)) return order.wake(c);
         end(c, true);
     }

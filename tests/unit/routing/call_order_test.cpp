@@ -9,19 +9,19 @@ namespace valkeyxx::routing::call_order_test {
 namespace {
 
 using verdict = call_order::verdict;
-using outcome = call_order::outcome;
 using numbers = std::vector<std::uint64_t>;
 
 constexpr intent usual{.way = {.node = 0}};
 constexpr call_trait read = call_trait::reads;
 constexpr call_trait record = call_trait::recorded;
+constexpr call_trait repeatable = call_trait::repeatable;
 
 struct ordered_calls : ::testing::Test, call_order_fixture::calls {
     const void* const pipeline = &all;
 };
 
 TEST_F(ordered_calls, wait_only_for_their_own_keys) {
-    order.waits(add(), false);
+    order.waits(add());
     EXPECT_FALSE(order.may_send(add(), usual));
     EXPECT_TRUE(order.may_send(add({.keys = {"other"}}), usual));
     EXPECT_FALSE(order.may_send(add({.keys = {"k", "second"}}), usual));
@@ -29,28 +29,35 @@ TEST_F(ordered_calls, wait_only_for_their_own_keys) {
 }
 
 TEST_F(ordered_calls, of_one_caller_wait_for_their_whole_slot) {
-    order.waits(add({.caller = pipeline}), true);
+    order.waits(add({.caller = pipeline}));
     EXPECT_FALSE(order.may_send(add({.keys = {"other"}, .caller = pipeline}), usual));
     EXPECT_TRUE(order.may_send(add({.keys = {"third"}, .caller = pipeline, .slot = 2}), usual));
 }
 
 TEST_F(ordered_calls, with_unknown_keys_keep_their_order_with_the_whole_slot) {
-    order.waits(add(), false);
+    order.waits(add());
     EXPECT_FALSE(order.may_send(add({.keys = {}}), usual));
     EXPECT_FALSE(order.may_send(add({.keys = {"other"}}), usual));
     EXPECT_TRUE(order.may_send(add({.keys = {"third"}, .slot = 2}), usual));
 }
 
-TEST_F(ordered_calls, that_span_slots_keep_their_order_with_all_others) {
-    order.waits(add({.one_shard = true}), false);
-    EXPECT_TRUE(order.may_send(add({.keys = {"a"}, .slot = 2, .one_shard = true}), usual));
-    EXPECT_FALSE(order.may_send(add({.keys = {"b", "c"}, .slot = every_slot, .one_shard = true}), usual));
-    EXPECT_FALSE(order.may_send(add({.keys = {"d"}, .slot = 3, .one_shard = true}), usual));
+TEST_F(ordered_calls, that_span_slots_keep_their_order_only_for_their_keys) {
+    order.waits(add({.one_shard = true}));
+    EXPECT_TRUE(order.may_send(add({.keys = {"a", "b"}, .slot = every_slot, .one_shard = true}), usual));
+    EXPECT_FALSE(order.may_send(add({.keys = {"k", "c"}, .slot = every_slot, .one_shard = true}), usual));
+    EXPECT_TRUE(order.may_send(add({.keys = {"d"}, .slot = 3, .one_shard = true}), usual));
+}
+
+TEST_F(ordered_calls, that_reach_any_key_keep_their_order_with_all_writes) {
+    order.waits(add({.one_shard = true}));
+    EXPECT_FALSE(order.may_send(add({.keys = {}, .slot = every_slot, .traits = {read}, .one_shard = true}), usual));
+    EXPECT_TRUE(order.may_send(add({.keys = {"a"}, .slot = 2, .traits = {read}, .one_shard = true}), usual));
+    EXPECT_FALSE(order.may_send(add({.keys = {"b"}, .slot = 3, .one_shard = true}), usual));
 }
 
 TEST_F(ordered_calls, are_woken_one_after_the_other) {
     auto& first = add();
-    order.waits(first, false);
+    order.waits(first);
     for (int i = 0; i < 3; ++i) EXPECT_FALSE(order.may_send(add(), usual));
     EXPECT_TRUE(order.may_send(first, usual));
     EXPECT_EQ(take_woken(), numbers{2});
@@ -69,20 +76,34 @@ TEST_F(ordered_calls, take_one_way_at_a_time) {
     EXPECT_FALSE(order.may_send(add(), {.way = {.node = 0, .kind = way_kind::alone}}));
 }
 
-TEST_F(ordered_calls, that_read_pass_writes_which_the_node_does_not_take) {
-    constexpr intent passing{.way = {.node = 0}, .passes_writes = true};
-    order.waits(add(), false);
-    EXPECT_FALSE(order.may_send(add({.traits = {read}}), usual));
-    EXPECT_TRUE(order.may_send(add({.traits = {read}}), passing));
-    order.waits(add({.traits = {read}}), false);
-    EXPECT_FALSE(order.may_send(add({.traits = {read}}), passing));
+TEST_F(ordered_calls, that_read_wait_behind_a_write_and_for_its_reply_if_the_node_refuses_writes) {
+    constexpr intent doubting{.way = {.node = 0}, .doubts_writes = true};
+    auto& write = add();
+    auto& later = add({.traits = {read}});
+    order.waits(write);
+    EXPECT_FALSE(order.may_send(later, doubting));
+    EXPECT_TRUE(order.may_send(add({.keys = {"other"}, .traits = {read}}), doubting));
+    EXPECT_TRUE(order.may_send(write, usual));
+    EXPECT_FALSE(order.may_send(later, doubting));
+    EXPECT_TRUE(order.may_send(later, usual));
 }
 
-TEST_F(ordered_calls, pass_one_that_waits_for_its_own_reason_unless_both_have_records) {
-    order.waits(add({.traits = {record}}), true);
-    EXPECT_FALSE(order.may_send(add({.traits = {record}}), usual));
-    EXPECT_TRUE(order.may_send(add(), usual));
-    EXPECT_FALSE(order.may_send(add(), {.way = {.node = 0}, .records = behind_records::awaits_all}));
+TEST_F(ordered_calls, that_read_wait_for_another_read_only_in_a_pipeline_or_behind_a_write) {
+    order.waits(add({.caller = pipeline, .traits = {read}}));
+    EXPECT_TRUE(order.may_send(add({.traits = {read}}), usual));
+    EXPECT_FALSE(order.may_send(add({.caller = pipeline, .traits = {read}}), usual));
+    auto& write = add();
+    EXPECT_FALSE(order.may_send(write, usual));
+    for (int i = 0; i < 2; ++i) EXPECT_FALSE(order.may_send(add({.traits = {read}}), usual));
+    order.leave(write);
+    EXPECT_EQ(take_woken(), numbers{5});
+}
+
+TEST_F(ordered_calls, go_to_a_new_primary_only_after_the_writes_that_may_be_repeated_there) {
+    auto& first = add_sent({.traits = {record, repeatable, call_trait::confirmed}});
+    order.is_at(first, call_stage::confirming, {.node = 0});
+    EXPECT_FALSE(order.may_send(add({.traits = {read}}), {.way = {.node = 1}}));
+    EXPECT_TRUE(order.may_send(all[1], usual));
 }
 
 TEST_F(ordered_calls, without_a_record_wait_for_the_reply_or_the_replicas) {
@@ -99,53 +120,90 @@ TEST_F(ordered_calls, without_a_record_wait_for_the_reply_or_the_replicas) {
 TEST_F(ordered_calls, that_were_refused_wait_until_the_later_ones_have_returned) {
     auto& first = add_sent();
     auto& second = add_sent();
-    order.returned(first, false, false);
+    order.returned(first, comeback::refused, false);
     EXPECT_EQ(order.judge(first), verdict::open);
-    order.returned(second, false, false);
+    order.returned(second, comeback::refused, false);
     EXPECT_EQ(take_woken(), numbers{1});
     EXPECT_EQ(order.judge(first), verdict::goes_on);
 }
 
-TEST_F(ordered_calls, fail_after_a_later_write_only_within_a_caller_or_if_they_are_strict) {
-    auto& separate = add_sent();
-    auto& strict = add_sent();
+TEST_F(ordered_calls, fail_after_a_later_write_for_their_key_or_for_the_slot_of_their_pipeline) {
+    auto& same_key = add_sent();
     auto& other_key = add_sent({.keys = {"other"}});
     auto& sibling = add_sent({.keys = {"third"}, .caller = pipeline});
     auto& write = add_sent({.caller = pipeline});
-    order.returned(separate, false, false);
-    order.returned(strict, true, false);
-    order.returned(other_key, true, false);
-    order.returned(sibling, false, false);
-    order.overtakes(write, outcome::has_run);
+    for (auto* const each : {&same_key, &other_key, &sibling}) order.returned(*each, comeback::redirected, false);
+    order.may_have_run(write);
     order.leave(write);
-    EXPECT_EQ(order.judge(separate), verdict::goes_on);
-    EXPECT_EQ(order.judge(strict), verdict::overtaken);
+    EXPECT_EQ(order.judge(same_key), verdict::overtaken);
     EXPECT_EQ(order.judge(other_key), verdict::goes_on);
     EXPECT_EQ(order.judge(sibling), verdict::overtaken);
 }
 
-TEST_F(ordered_calls, are_overtaken_by_a_write_that_was_given_up_before_their_refusal) {
-    auto& first = add_sent({.caller = pipeline});
-    auto& other_slot = add_sent({.keys = {"other"}, .caller = pipeline, .slot = 2});
-    auto& write = add_sent({.caller = pipeline});
-    order.overtakes(write, outcome::given_up);
+TEST_F(ordered_calls, of_a_synchronous_pipeline_keep_only_the_order_of_their_keys_after_ask) {
+    auto& same_key = add_sent({.caller = pipeline, .among_calls = false});
+    auto& other_key = add_sent({.keys = {"other"}, .caller = pipeline, .among_calls = false});
+    auto& other_thread = add_sent({.caller = &order, .among_calls = false});
+    auto& write = add_sent({.caller = pipeline, .among_calls = false});
+    for (auto* const each : {&same_key, &other_key, &other_thread}) order.returned(*each, comeback::asked, false);
+    order.may_have_run(write);
     order.leave(write);
-    order.returned(first, false, false);
-    order.returned(other_slot, false, false);
-    EXPECT_EQ(order.judge(first), verdict::overtaken);
-    EXPECT_EQ(order.judge(other_slot), verdict::goes_on);
+    EXPECT_EQ(order.judge(same_key), verdict::overtaken);
+    EXPECT_EQ(order.judge(other_key), verdict::goes_on);
+    EXPECT_EQ(order.judge(other_thread), verdict::goes_on);
 }
 
-// A write for one key is refused, a read of two slots has run, and a write for the other key is on its way.
+TEST_F(ordered_calls, survive_one_redirect_but_no_refusal_after_a_later_write_was_given_up) {
+    auto& refused = add_sent();
+    auto& redirected = add_sent();
+    auto& write = add_sent();
+    order.may_have_run(write);
+    order.leave(write);
+    order.returned(refused, comeback::refused, false);
+    order.returned(redirected, comeback::redirected, false);
+    EXPECT_EQ(order.judge(refused), verdict::overtaken);
+    order.leave(refused);
+    EXPECT_EQ(order.judge(redirected), verdict::goes_on);
+    EXPECT_TRUE(order.may_send(redirected, {.way = {.node = 1}}));
+    order.returned(redirected, comeback::redirected, false);
+    EXPECT_EQ(order.judge(redirected), verdict::overtaken);
+}
+
+TEST_F(ordered_calls, are_repeated_together_with_a_later_write_only_if_they_are_repeatable_writes_without_a_reply) {
+    auto& refused = add_sent({.traits = {repeatable}});
+    auto& lost_read = add_sent({.traits = {read}});
+    auto& lost_write = add_sent({.traits = {repeatable}});
+    auto& last = add_sent({.traits = {repeatable}});
+    order.returned(refused, comeback::refused, false);
+    order.may_have_run(last, true);
+    EXPECT_TRUE(refused.is_overtaken());
+    EXPECT_TRUE(lost_read.is_overtaken());
+    EXPECT_FALSE(lost_write.is_overtaken());
+
+    order.returned(lost_write, comeback::lost, true);
+    order.returned(last, comeback::lost, true);
+    EXPECT_EQ(order.judge(lost_write), verdict::goes_on);
+    order.may_have_run(last);  // It times out before its repeat.
+    EXPECT_EQ(order.judge(lost_write), verdict::overtaken);
+}
+
+TEST_F(ordered_calls, with_a_record_overtake_only_those_without_one) {
+    auto& with_record = add_sent({.traits = {record, repeatable}});
+    auto& without = add_sent({.traits = {repeatable}});
+    order.may_have_run(add_sent({.traits = {record, repeatable}}), true);
+    EXPECT_FALSE(with_record.is_overtaken());
+    EXPECT_TRUE(without.is_overtaken());
+}
+
+// A write for one key is refused, a read of two keys has run, and a write for the other key is on its way.
 struct an_early_read : ordered_calls {
     explicit an_early_read(const std::vector<call_trait>& of_writes = {})
-        : first{add_sent({.caller = pipeline, .traits = of_writes, .one_shard = true})},
-          early{add_sent(
-              {.keys = {"k", "b"}, .caller = pipeline, .slot = every_slot, .traits = {read}, .one_shard = true})},
-          last{add_sent({.keys = {"b"}, .caller = pipeline, .slot = 2, .traits = of_writes, .one_shard = true})} {}
+        : first{add_sent({.traits = of_writes})},
+          early{add_sent({.keys = {"k", "b"}, .traits = {read}})},
+          last{add_sent({.keys = {"b"}, .traits = of_writes})} {}
 
-    void refuse_first(bool has_not_run) {
-        order.returned(first, false, has_not_run);
+    void refuse_first(bool may_have_run) {
+        order.returned(first, comeback::refused, may_have_run);
         EXPECT_TRUE(order.has_run_early(early));
         EXPECT_EQ(order.judge(first), verdict::open);
         EXPECT_EQ(order.judge(early), verdict::open);
@@ -158,7 +216,7 @@ struct an_early_read : ordered_calls {
 
 TEST_F(an_early_read, runs_again_if_the_later_write_is_refused) {
     refuse_first(false);
-    order.returned(last, false, false);
+    order.returned(last, comeback::refused, false);
     EXPECT_EQ(order.judge(early), verdict::goes_on);
     EXPECT_EQ(order.judge(first), verdict::goes_on);
     EXPECT_FALSE(order.may_send(early, usual));
@@ -166,83 +224,21 @@ TEST_F(an_early_read, runs_again_if_the_later_write_is_refused) {
 
 TEST_F(an_early_read, keeps_its_reply_and_ends_the_refused_write_if_the_later_write_has_run) {
     refuse_first(false);
-    order.overtakes(last, outcome::has_run);
+    order.may_have_run(last);
     order.leave(last);
     EXPECT_EQ(order.judge(early), verdict::first_reply);
     EXPECT_EQ(order.judge(first), verdict::overtaken);
 }
 
 struct an_early_read_between_records : an_early_read {
-    an_early_read_between_records() : an_early_read{{record}} {}
+    an_early_read_between_records() : an_early_read{{record, repeatable}} {}
 };
-
-TEST_F(an_early_read_between_records, runs_again_since_the_later_write_cannot_have_run) {
-    refuse_first(true);
-    order.overtakes(last, outcome::given_up);
-    order.leave(last);
-    EXPECT_EQ(order.judge(early), verdict::goes_on);
-    EXPECT_EQ(order.judge(first), verdict::goes_on);
-}
 
 TEST_F(an_early_read_between_records, fails_if_both_writes_may_have_run) {
-    refuse_first(false);
-    order.overtakes(last, outcome::given_up);
+    refuse_first(true);
+    order.may_have_run(last);
     order.leave(last);
     EXPECT_EQ(order.judge(early), verdict::in_doubt);
-    order.leave(early);
-    EXPECT_EQ(order.judge(first), verdict::goes_on);
-}
-
-// The writes of other calls have records, and have not run. The read of "a" and "b" has run before them.
-struct an_early_read_of_two_keys : ordered_calls {
-    call_order::call& refuse_write_for(std::string_view key, const void* caller = nullptr) {
-        auto& write = add_sent({.keys = {key}, .caller = caller, .traits = {record}});
-        order.returned(write, true, true);
-        return write;
-    }
-
-    verdict judge_before(const call_order_fixture::description& later, const void* caller = nullptr) {
-        auto& early = add_sent({.keys = {"a", "b"}, .caller = caller, .traits = {read}});
-        auto& write = add_sent(later);
-        EXPECT_TRUE(order.has_run_early(early));
-        order.overtakes(write, outcome::given_up);
-        order.leave(write);
-        return order.judge(early);
-    }
-};
-
-TEST_F(an_early_read_of_two_keys, keeps_its_reply_if_no_record_holds_back_the_writes_for_one_key) {
-    auto& refused = refuse_write_for("a");
-    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}), verdict::first_reply);
-    EXPECT_EQ(order.judge(refused), verdict::overtaken);
-}
-
-TEST_F(an_early_read_of_two_keys, keeps_its_reply_if_a_record_holds_back_only_its_own_pipeline) {
-    refuse_write_for("a", pipeline);
-    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}, pipeline), verdict::first_reply);
-}
-
-TEST_F(an_early_read_of_two_keys, runs_again_if_records_hold_back_the_writes_for_both_keys) {
-    refuse_write_for("a");
-    refuse_write_for("b");
-    EXPECT_EQ(judge_before({.keys = {"b"}, .traits = {record}}), verdict::goes_on);
-}
-
-TEST_F(an_early_read_of_two_keys, runs_again_if_its_pipeline_has_written_another_key) {
-    refuse_write_for("a");
-    EXPECT_EQ(judge_before({.keys = {"c"}, .caller = pipeline, .traits = {record}}, pipeline), verdict::goes_on);
-}
-
-TEST_F(ordered_calls, know_that_the_record_of_another_caller_does_not_hold_back_a_plain_write) {
-    order.returned(add_sent({.traits = {record}}), false, true);
-    auto& refused = add_sent({.caller = pipeline});
-    auto& early = add_sent({.caller = pipeline, .traits = {read}});
-    auto& write = add_sent({.caller = pipeline});
-    order.returned(refused, false, false);
-    EXPECT_TRUE(order.has_run_early(early));
-    order.overtakes(write, outcome::has_run);
-    order.leave(write);
-    EXPECT_EQ(order.judge(early), verdict::first_reply);
 }
 
 }  // namespace

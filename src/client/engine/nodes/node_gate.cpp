@@ -91,20 +91,12 @@ bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
     return true;
 }
 
-void node_gate::review_refusal(const request& r, routing::node_id node) noexcept {
-    if (node == no_node || engine_.is_synchronous()) return;  // The calls of threads have no order.
-    routing::node_status& status = engine_.router().status(node);
-    if (!engine_.order().retries().holds_for(node) && !status.has_probe() && !r.route.attempt.was_refused())
-        status.doubt_refusal();
-}
-
 bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_point now) {
     node_timer& timer = timer_of(node);
     routing::node_status& status = engine_.router().status(node);
     const retry_queue& waiting = engine_.order().retries();
     const bool fails = fails_fast(status);
     const bool is_exhausted = r.route.attempt.is_exhausted(engine_.policy());
-    review_refusal(r, node);
     const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
     if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
         if (!at_once) r.route.attempt.has_paused(status.last_pause());
@@ -204,7 +196,7 @@ bool node_gate::waits_for_refresh(request& r) {
     const auto now = io::clock::now();
     const bool is_outdated = engine_.is_synchronous() && now < resumed_at_ + engine_.settings().suspect_after;
     if (!is_outdated || !engine_.updater().busy()) return false;
-    engine_.order().wait_until(r, now + std::chrono::milliseconds{1}, false);
+    engine_.order().wait_until(r, now + std::chrono::milliseconds{1});
     return true;
 }
 

@@ -19,10 +19,6 @@ class node_gate {
   public:
     explicit node_gate(engine& e) noexcept : engine_{e} {}
 
-    /// The request may have to wait for the node. If it is the first since a refusal, that may have ended long ago, so
-    /// no read passes it until the node has refused again.
-    void review_refusal(const request& r, routing::node_id node) noexcept;
-
     // These may throw std::bad_alloc.
 
     /// The request is about to be sent to a node whose status is not open. True: it waits, or has failed.

@@ -152,7 +152,7 @@ void node_health::leave_for_other_node(const connection& c) {
         r->route.attempt.leaves_silent_node(shared->abandon(*r));
         r->move_to(request::place::nowhere);
         // Not sent from here, which could end the others in this list.
-        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, io::clock::now(), true); });
+        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, io::clock::now()); });
     }
 }
 

@@ -4,13 +4,14 @@
 #include <cassert>
 #include <memory>
 #include <new>
+#include <optional>
 #include <utility>
 
+#include "base/brief_error.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/order/request_traits.hpp"
 #include "routing/retry/backoff.hpp"
-#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -19,17 +20,19 @@ using routing::call_order;
 using routing::no_node;
 using routing::no_slot;
 
-error not_retried(const error& why) noexcept try {
-    return error{{.code = why.which(),
-                  .text = why.text() + " (not retried, since a later command of its caller may have run)",
-                  .server_code = std::string{why.server_code()}}};
+error not_retried(const std::optional<error>& why) noexcept try {
+    if (!why) return error{errc::connection_lost, "not sent again, since a later command of its caller may have run"};
+    return error{{.code = why->which(),
+                  .text = why->text() + " (not retried, since a later command of its caller may have run)",
+                  .server_code = std::string{why->server_code()}}};
 } catch (const std::bad_alloc&) {
-    return why;
+    return why.value_or(error{{.code = errc::connection_lost}});
 }
 
-// A script has the facts of a read only if all its commands read.
-bool may_write(const request& r) noexcept {
-    return r.is_wrapped() ? !r.facts().info->has(command_flags::readonly) : !can_read_again(r);
+// What decides on its sequences.
+routing::order_key reach_of(const engine& e, const request& r) noexcept {
+    const routing::order_key slot = ordered_by(e, r);
+    return slot != no_slot && awaits_its_keys(e, r) ? routing::every_slot : slot;
 }
 
 wait_reason reason_at(const routing::router& router, routing::node_id node) noexcept {
@@ -62,10 +65,13 @@ order_entry& request_order::entry_of(request& r) {
     }
     order_entry& e = *r.order.entry;
     // A server may correct the keys that the client has guessed.
-    if (const routing::order_key slot = ordered_by(engine_, r); is_new || slot != e.enrolled) {
+    if (const routing::order_key slot = reach_of(engine_, r); is_new || slot != e.enrolled) {
         const auto traits = describe(engine_, r, claims_);
         calls_.enrol(e, r.number(), claims_, traits);
         e.enrolled = slot;
+        for (const routing::claim& each : claims_) {
+            if (awaits_its_keys(engine_, r) && each.name.is_of_key()) slots_.insert(routing::slot_of(each.name.of));
+        }
     }
     if (e.enrolled < no_slot) slots_.insert(e.enrolled);
     has_messages_ = has_messages_ || e.enrolled == routing::messages;
@@ -90,7 +96,9 @@ order_entry& request_order::enrol_sent(request& r) {
 void request_order::ended(request& r) noexcept {
     r.at_end.remove(on_end::tell_order);
     const std::unique_ptr<order_entry> e{std::exchange(r.order.entry, nullptr)};
-    r.order.overtakers = e->now().overtakers;
+    r.order.was_overtaken = e->is_overtaken();
+    // The earlier writes have counted on its repeat.
+    if (r.may_have_run_before() && may_write(r)) calls_.may_have_run(*e);
     calls_.leave(*e);
     --entries_;
     if (e->calm_since == changes_ || --troubled_ != 0) return;
@@ -154,7 +162,7 @@ bool request_order::keeps_order(request& r, origin from, const routing::step& ne
     const bool has_node = from >= origin::routed;
     if (order == routing::messages) return !has_node || message_keeps_order(r, next);
     if (order_entry* const e = r.order.entry; e != nullptr && std::exchange(e->has_just_passed, false)) {
-        if (from == origin::routed && e->now().node == next.node && e->enrolled == order) return true;
+        if (from == origin::routed && e->now().node == next.node && e->enrolled == reach_of(engine_, r)) return true;
     }
     const routing::node_id node = has_node ? r.route.attempt.at() : primary_for(engine_, r);
     const routing::intent wish = intent_of(engine_, r, way_of(r, node, next));
@@ -231,9 +239,10 @@ bool request_order::may_meet_records(const request& r, const routing::intent& ne
 bool request_order::survives_verdict(order_entry& e) noexcept {
     request& r = e.who;
     call_order::verdict found = calls_.judge(e);
-    if (found == call_order::verdict::overtaken && (r.may_have_record() || !r.route.last_error)) {
-        if (r.route.last_error) r.wrapped()->limit_to_record(not_retried(*r.route.last_error));
-        calls_.set_overtakers(e, {});
+    if (found == call_order::verdict::overtaken && r.may_have_record()) {
+        r.wrapped()->limit_to_record(not_retried(r.route.last_error));
+        calls_.set_overtaken(e, false);
+        if (!e.has_returned()) return true;
         found = calls_.judge(e);
     }
     if (found == call_order::verdict::goes_on) e.early_reply.reset();
@@ -247,20 +256,20 @@ bool request_order::survives_verdict(order_entry& e) noexcept {
         const error why = base::brief_error(errc::connection_lost, "it ran while an earlier write was in doubt");
         engine_.fail(r, not_retried(why), executed::unknown);
     } else {
-        engine_.fail(r, not_retried(*r.route.last_error), executed::no);
+        engine_.fail(r, not_retried(r.route.last_error), executed::no);
     }
     return false;
 }
 
 // --- waiting ---
 
-void request_order::wait_until(request& r, io::time_point until, bool own_reason) {
+void request_order::wait_until(request& r, io::time_point until) {
     order_entry& e = entry_of(r);
     e.is_probe = r.route.attempt.was_split();
     if (e.is_probe) until = join_next_try(r, until);
     retries_.add(e, primary_for(engine_, r));
     engine_.timers().add(e, until);
-    hold(e, own_reason);
+    hold(e);
     r.waited.reason = wait_reason::retry;
 }
 
@@ -287,10 +296,8 @@ bool request_order::was_open(std::uint16_t slot, io::time_point since) const noe
 
 void request_order::wait_in(routing::node_id line, request& r, routing::node_id node) {
     order_entry& e = entry_of(r);
-    // It waits before it has reached the gate of the node. A line that it has to join again tells nothing new.
-    if (line != node && (e.line != line || r.order.waits_for != node)) engine_.gate().review_refusal(r, node);
     retries_.add(e, node, line);
-    hold(e, false);
+    hold(e);
     r.waited.reason = line == retry_queue::successor ? wait_reason::successor
                       : line == retry_queue::fence   ? wait_reason::earlier
                       : line == retry_queue::lookup  ? wait_reason::retry
@@ -302,10 +309,10 @@ void request_order::wait_for_lookup(request& r, io::time_point until) {
     engine_.timers().add(*r.order.entry, until);
 }
 
-void request_order::hold(order_entry& e, bool own_reason) noexcept {
+void request_order::hold(order_entry& e) noexcept {
     e.sent_on_to = no_node;
     note_trouble(e);
-    calls_.waits(e, own_reason);
+    calls_.waits(e);
 }
 
 void request_order::waits_for_room(request& r, routing::node_id node) {
@@ -441,31 +448,39 @@ void request_order::doubt_scripts_on(connection& c) {
 
 void request_order::lost(std::span<const casualty> all) {
     if (engine_.closed()) return;
-    for (const casualty& c : all) {
-        if (ordered_by(engine_, *c.who) == no_slot) continue;
-        enrol_sent(*c.who);
-        const bool repeats_anyway = routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
-        if (c.sent && may_write(*c.who) && !repeats_anyway) may_have_run(*c.who);
+    auto reached = all.begin();
+    for (auto next = all.begin(); next != all.end(); ++next) {
+        request& r = *next->who;
+        const bool has_order = ordered_by(engine_, r) != no_slot;
+        if (has_order) enrol_sent(r);
+        if (!next->sent || !may_write(r)) continue;
+        if (has_order) {
+            calls_.may_have_run(*r.order.entry, r.route.attempt.is_repeatable());
+        } else if (r.facts().route == key_route::any && routing::spans_slots(r.facts())) {
+            // In a cluster, FLUSHALL is in no sequence. A second `GET k` must not see its effect.
+            for (; reached != next; ++reached) {
+                if (order_entry* const e = reached->who->order.entry) calls_.set_overtaken(*e, true);
+            }
+        }
     }
 }
 
-bool request_order::returned(request& r, returning how, const request* in_place_of) {
+bool request_order::returned(request& r, routing::comeback why, const request* in_place_of) {
     if (ordered_by(engine_, r) == no_slot) return true;
     order_entry& e = enrol_sent(r);
     note_trouble(e);
     watch(r.route.attempt.at());
-    calls_.returned(e, how == returning::strictly, r.is_wrapped() && !r.may_have_run_before() && !r.order.named);
-    const auto overtakers = overtakers_of(in_place_of != nullptr ? *in_place_of : r);
-    calls_.set_overtakers(e, how != returning::unharmed ? overtakers : decltype(overtakers){});
+    if (is_overtaken(in_place_of != nullptr ? *in_place_of : r)) calls_.set_overtaken(e, true);
+    calls_.returned(e, why, r.may_have_run_before());
     if (r.is_held_by(retries_)) calls_.wake(e);
-    return !routing::is_overtaken(e.now()) || survives_verdict(e);
+    return !e.is_overtaken() || survives_verdict(e);
 }
 
 bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
     order_entry& e = *r.order.entry;
-    if (!calls_.has_calls_without_verdict() || is_refusal(r, reply)) return false;
-    // A transaction may still need its confirmation.
-    if (reply.is_error() || !can_read_again(r) || r.facts().how == handling::transaction) {
+    if (!calls_.has_returned_calls() || is_refusal(r, reply)) return false;
+    // A transaction that only reads may still need its confirmation.
+    if (reply.is_error() || !can_read_again(r) || r.is_confirmed()) {
         may_have_run(r);
         return false;
     }
@@ -476,7 +491,7 @@ bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
     if (r.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(r, nullptr);
     r.route.attempt.runs_again();
     r.waited.reason = wait_reason::earlier;
-    hold(e, false);
+    hold(e);
     return true;
 } catch (const std::bad_alloc&) {
     may_have_run(r);
@@ -484,22 +499,14 @@ bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
 }
 
 void request_order::may_have_run(const request& r) noexcept {
-    if (r.order.entry != nullptr) calls_.overtakes(*r.order.entry, call_order::outcome::has_run);
+    if (r.order.entry != nullptr) calls_.may_have_run(*r.order.entry);
 }
 
 void request_order::given_up(request& r) noexcept try {
-    if (!may_write(r)) return;
-    const bool repeats_anyway = engine_.settings().repeat == repeat_policy::at_least_once;
-    if (caller* const whose = r.order.caller; whose != nullptr && !repeats_anyway) {
-        whose->given_up_slots.resize(routing::every_slot + 1);
-        whose->given_up_slots[routing::order_key_of(r.facts(), engine_.one_shard())] = true;
-        whose->given_up = std::max(whose->given_up, r.number());
-        whose->given_up_without_record = whose->given_up_without_record || !r.is_wrapped();
-    }
-    if (ordered_by(engine_, r) == no_slot) return;
+    if (!may_write(r) || ordered_by(engine_, r) == no_slot) return;
     order_entry& e = enrol_sent(r);
     watch(r.route.attempt.at());
-    calls_.overtakes(e, repeats_anyway ? call_order::outcome::given_up_by_key : call_order::outcome::given_up);
+    calls_.may_have_run(e);
 } catch (const std::bad_alloc&) {
     unknown_write_ = std::max(unknown_write_, r.number());
     may_have_run(r);
@@ -510,22 +517,9 @@ void request_order::awaits_replicas(const request& r) noexcept {
         calls_.is_at(*r.order.entry, routing::call_stage::confirming, {.node = r.route.attempt.at()});
 }
 
-base::flag_set<routing::overtaker> request_order::overtakers_of(const request& r) const noexcept {
-    auto all = r.order.entry != nullptr ? r.order.entry->now().overtakers : r.order.overtakers;
-    // A read that replicas may answer has no entry. At the primary, it still must not see a later write.
-    const routing::attempt& tried = r.route.attempt;
-    if (r.has_caller() && tried.reads() && !tried.is_at_reader() && r.number() < r.order.caller->given_up) {
-        const caller& whose = *r.order.caller;
-        const routing::order_key slot = routing::order_key_of(r.facts(), engine_.one_shard());
-        if (slot == routing::every_slot || whose.given_up_slots[slot] || whose.given_up_slots[routing::every_slot])
-            all.add(whose.given_up_without_record ? routing::overtaker::sibling
-                                                  : routing::overtaker::sibling_with_record);
-    }
-    if (r.number() < unknown_write_) {
-        all.add(routing::overtaker::call);
-        if (r.has_caller()) all.add(routing::overtaker::sibling);
-    }
-    return all;
+bool request_order::is_overtaken(const request& r) const noexcept {
+    if (r.number() < unknown_write_ && ordered_by(engine_, r) != no_slot) return true;
+    return r.order.entry != nullptr ? r.order.entry->is_overtaken() : r.order.was_overtaken;
 }
 
 }  // namespace valkeyxx::clients

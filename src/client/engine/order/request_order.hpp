@@ -52,8 +52,7 @@ class request_order {
     // --- waiting ---
 
     /// The request waits for its retry.
-    /// @param own_reason  the reason concerns only this request: other callers need not wait behind it
-    void wait_until(request& r, io::time_point until, bool own_reason);
+    void wait_until(request& r, io::time_point until);
     /// The request waits in a line of the retry_queue until it is released, or its slot has another primary.
     /// @param node  for which it counts
     void wait_in(routing::node_id line, request& r, routing::node_id node);
@@ -117,14 +116,9 @@ class request_order {
     /// The connection has ended. Called before its requests return.
     void lost(std::span<const casualty> all);
 
-    enum class returning : std::uint8_t {
-        refused,   ///< it fails if a later write of its caller has run
-        strictly,  ///< or a later write of any call for its keys
-        unharmed,  ///< as `refused`, but writes that were given up do not count: it was redirected, lost or held back
-    };
     /// The request will be sent again, after the later ones that are on their way. False: it has failed instead.
     /// @param in_place_of  the request that the server has refused, if that is another one
-    [[nodiscard]] bool returned(request& r, returning how, const request* in_place_of = nullptr);
+    [[nodiscard]] bool returned(request& r, routing::comeback why, const request* in_place_of = nullptr);
     /// A request with an order_entry has a reply. True: it is a read that has run too early, and waits now.
     [[nodiscard]] bool has_run_early(request& r, reply_view reply) noexcept;
     /// The request may have run, and its reply cannot be used.
@@ -133,8 +127,8 @@ class request_order {
     void given_up(request& r) noexcept;
     /// It has its reply, and waits for replicas.
     void awaits_replicas(const request& r) noexcept;
-    /// Which writes that were given up may run after the request.
-    [[nodiscard]] base::flag_set<routing::overtaker> overtakers_of(const request& r) const noexcept;
+    /// Whether a later write may have run, so that the request must not be sent any more.
+    [[nodiscard]] bool is_overtaken(const request& r) const noexcept;
 
   private:
     friend class order_entry;
@@ -158,7 +152,7 @@ class request_order {
     void note_trouble(order_entry& e) noexcept;
     void note_change() noexcept;
     [[nodiscard]] io::time_point join_next_try(const request& r, io::time_point own);
-    void hold(order_entry& e, bool own_reason) noexcept;
+    void hold(order_entry& e) noexcept;
     [[nodiscard]] bool survives_verdict(order_entry& e) noexcept;
     void go_on(order_entry& e);
     void release(order_entry& e) noexcept;

@@ -44,9 +44,13 @@ routing::order_key ordered_by(const engine& e, const request& r) noexcept {
     return tried.publishes() ? routing::messages : tried.ordered_by();
 }
 
-std::vector<routing::key_id> likely_keys_of(const request& r) {
+bool awaits_its_keys(const engine& e, const request& r) noexcept {
+    return r.facts().route == key_route::unlisted && r.facts().how != handling::transaction && !e.one_shard();
+}
+
+std::vector<routing::key_id> likely_keys_of(const request& r, bool all_arguments) {
     if (r.is_wrapped()) return {r.wrapped()->keys().begin(), r.wrapped()->keys().end()};
-    std::vector<routing::key_id> keys = routing::likely_keys_of(r.facts(), r.bytes());
+    std::vector<routing::key_id> keys = routing::likely_keys_of(r.facts(), r.bytes(), all_arguments);
     std::ranges::sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     return keys;
@@ -59,6 +63,7 @@ base::flag_set<routing::call_trait> describe(const engine& e, const request& r, 
     claims.clear();
     if (slot == routing::no_slot) return traits;
     const bool among_calls = is_among_calls(e, r);
+    traits.set(repeatable, may_write(r) && r.route.attempt.is_repeatable());
     if (slot == routing::messages) {
         routing::claims_of({.caller = r.order.caller,
                             .slot = slot,
@@ -67,21 +72,20 @@ base::flag_set<routing::call_trait> describe(const engine& e, const request& r, 
                            claims);
         return traits;
     }
-    std::vector<routing::key_id> keys;
-    if (among_calls) keys = r.is_wrapped() ? likely_keys_of(r) : routing::keys_named_by(r.facts(), r.bytes());
+    std::vector<routing::key_id> keys =
+        r.is_wrapped() ? likely_keys_of(r) : routing::keys_named_by(r.facts(), r.bytes());
     // A command of a module may use other keys than it declares.
-    traits.set(names_keys,
-               !keys.empty() && !(slot == routing::every_slot && r.facts().info->has(command_flags::module)));
-    if (among_calls && keys.empty()) keys = likely_keys_of(r);
+    const bool names_keys =
+        !keys.empty() && (slot != routing::every_slot || !r.facts().info->has(command_flags::module));
+    if (keys.empty()) keys = likely_keys_of(r, awaits_its_keys(e, r));
     routing::claims_of({.caller = r.order.caller,
                         .slot = slot,
                         .one_shard = e.one_shard(),
                         .among_calls = among_calls,
                         .keys = keys,
-                        .names_keys = traits.has(names_keys),
-                        .is_shared = r.wants(demand::for_group) && !r.has_caller() && !keys.empty()},
+                        .names_keys = names_keys},
                        claims);
-    traits.set(reads, only_reads(r));
+    traits.set(reads, only_reads(r) || routing::is_reading_transaction(r.facts()));
     traits.set(recorded, r.is_wrapped());
     traits.set(confirmed, r.is_wrapped() && r.is_confirmed());
     traits.set(spans_slots, slot == routing::every_slot);
@@ -93,28 +97,31 @@ routing::node_id primary_for(const engine& e, const request& r) noexcept {
     return r.route.attempt.has_slot() ? e.router().primary(r.route.attempt.slot()) : routing::no_node;
 }
 
-// After TRYAGAIN, the node may refuse the command again, and run the next one of its caller. Of the calls with records
-// for a key, only the first one asks whether the slot has moved.
+// After TRYAGAIN, the node may refuse the command again, and run the next one. Of the separate calls for a key, only
+// the first one asks whether the slot has moved.
 routing::way_to_node way_of(const request& r, routing::node_id node, const routing::step& next) noexcept {
     using enum routing::way_kind;
-    const bool asks_first = r.has_caller() || (r.is_wrapped() && r.order.entry != nullptr && r.order.entry->is_probe);
+    const bool asks_first = r.has_caller() || (r.order.entry != nullptr && r.order.entry->is_probe);
     const bool is_alone = r.route.attempt.is_suspect() || (asks_first && r.route.attempt.was_split());
     if (is_alone) return {.node = node, .kind = alone};
     return {.node = node, .kind = next.asking ? asked : next.reading ? reading : shared};
 }
 
 routing::intent intent_of(engine& e, const request& r, routing::way_to_node way) noexcept {
-    routing::intent next{.way = way, .follows_write = r.order.follows_write, .records = records_before(e, r)};
+    routing::intent next{.way = way, .records = records_before(e, r)};
     next.awaits_replicas = next.records != routing::behind_records::follows && must_not_be_undone(r);
-    if (only_reads(r) && !r.order.follows_write && way.node != routing::no_node) {
-        const routing::node_status& status = e.router().status(way.node);
-        next.passes_writes = status.refuses_only_writes() || status.is_leaving();
-    }
+    next.doubts_writes =
+        only_reads(r) && way.node != routing::no_node && e.router().status(way.node).refuses_only_writes();
     return next;
 }
 
 bool can_read_again(const request& r) noexcept {
-    return routing::second_run_of(r.facts()) == routing::second_run::reads;
+    return routing::only_reads(r.facts());
+}
+
+// A script has the facts of a read only if all its commands read.
+bool may_write(const request& r) noexcept {
+    return r.is_wrapped() ? !r.facts().info->has(command_flags::readonly) : !can_read_again(r);
 }
 
 bool is_refusal(const request& r, reply_view reply) {
@@ -123,10 +130,6 @@ bool is_refusal(const request& r, reply_view reply) {
     // The error of EXEC is only a consequence of that of a command.
     if (r.wire.transaction && r.wire.transaction->refusal) return !r.wire.transaction->multi_refused;
     return routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
-}
-
-bool must_not_run_late(const engine& e, const request& r) noexcept {
-    return e.runs_once() && !r.is_wrapped() && must_not_be_undone(r);
 }
 
 }  // namespace valkeyxx::clients

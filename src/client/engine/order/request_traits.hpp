@@ -14,8 +14,10 @@ namespace valkeyxx::clients {
 [[nodiscard]] bool is_among_calls(const engine& e, const request& r) noexcept;
 /// With which requests it keeps its order; `no_slot`: with none.
 [[nodiscard]] routing::order_key ordered_by(const engine& e, const request& r) noexcept;
-/// Its keys, as far as they are known, each once.
-[[nodiscard]] std::vector<routing::key_id> likely_keys_of(const request& r);
+/// Whether it is an unknown command in a cluster. Until the server has told its keys, any argument may be one.
+[[nodiscard]] bool awaits_its_keys(const engine& e, const request& r) noexcept;
+/// Its keys, as far as they are known, each once. See routing::likely_keys_of().
+[[nodiscard]] std::vector<routing::key_id> likely_keys_of(const request& r, bool all_arguments = false);
 /// Replaces the contents of `claims`, and returns the traits that go with them.
 [[nodiscard]] base::flag_set<routing::call_trait> describe(const engine& e, const request& r,
                                                            std::vector<routing::claim>& claims);
@@ -28,9 +30,8 @@ namespace valkeyxx::clients {
 
 /// Whether a second run changes nothing, so that the request can be sent again if it has run too early.
 [[nodiscard]] bool can_read_again(const request& r) noexcept;
+[[nodiscard]] bool may_write(const request& r) noexcept;
 /// Whether the reply shows that the request has not run. Throws std::bad_alloc.
 [[nodiscard]] bool is_refusal(const request& r, reply_view reply);
-/// Whether any refusal of the request is as strict as NOSCRIPT: it is a write of a store that cannot have a record.
-[[nodiscard]] bool must_not_run_late(const engine& e, const request& r) noexcept;
 
 }  // namespace valkeyxx::clients

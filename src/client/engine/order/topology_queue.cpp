@@ -12,7 +12,7 @@ bool topology_queue::keeps_behind(request& r) noexcept {
     if (waiting_.empty() || r.is_part() || r.route.attempt.sends() != 0) return false;
     if (r.number() < waiting_.front().number()) return false;
     if (!holds_all_ && (!r.has_caller() || r.order.caller->awaiting_topology == 0)) return false;
-    add(r, false);
+    add(r, !engine_.is_synchronous());
     return true;
 }
 

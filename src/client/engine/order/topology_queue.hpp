@@ -1,7 +1,8 @@
 // Requests that need a more recent topology than the client has wait here for a refresh: see substitute::needs().
 //
-// So do later commands that must not overtake them: those of the same pipeline or command stream, and, in an
-// asynchronous client, all commands behind one that changes the nodes (FLUSHALL). Requires the engine's lock.
+// So do later commands that must not overtake them: those of the same pipeline or command stream. In an
+// asynchronous client, all commands wait behind these, and behind one that changes the nodes (FLUSHALL). Otherwise
+// `GET k` would pass the pipeline `DBSIZE; INCR k`. Requires the engine's lock.
 #pragma once
 
 #include <boost/intrusive/list.hpp>

@@ -162,7 +162,7 @@ bool replica_reads::waits_for_replicas(request& r, routing::node_id primary, io:
     }
     const auto until = std::min(checked_by, r.deadline() - engine_.time_allowed(r) * 3 / 4);
     if (until <= now) return false;
-    engine_.order().wait_until(r, until, true);
+    engine_.order().wait_until(r, until);
     r.waited.reason = wait_reason::connection;  // to a replica
     return true;
 }
@@ -220,7 +220,7 @@ void replica_reads::leave(connection& silent) {
         tried.leaves_silent_node(silent.abandon(*r));
         r->move_to(request::place::nowhere);
         // Not sent from here, which could end the others in this list.
-        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, now, true); });
+        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, now); });
     }
 }
 

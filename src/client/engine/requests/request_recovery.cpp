@@ -10,6 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
@@ -17,7 +18,6 @@
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
-#include "routing/retry/program_error.hpp"
 
 #include <valkeyxx/slot.hpp>
 
@@ -102,8 +102,9 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         engine_.order().doubt_scripts_on(*r.wire.on);
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
-        const bool in_order = next == wrapped_command::next_step::in_order;
-        if (in_order || next == wrapped_command::next_step::start_over) return start_over(r, text, in_order);
+        const bool is_retry = next == wrapped_command::next_step::retry;
+        if (is_retry && ordered_by(engine_, r) != routing::no_slot) r.route.last_error = resp::read_server_error(text);
+        if (is_retry || next == wrapped_command::next_step::start_over) return start_over(r, text);
         if (next == wrapped_command::next_step::not_run)
             return engine_.fail(r, resp::read_server_error(text), executed::no);
     }
@@ -118,17 +119,25 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
             return;
         }
     }
-    const routing::retry_policy policy = engine_.policy_for(r);
-    const routing::redirect said = read_refusal(r, text, policy.retries);
+    connection& on = *r.wire.on;
+    const routing::error_reply reply = describe_reply(r, text);
+    // It may have started before the first read was refused.
+    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) engine_.preparer().review_reader_for(r);
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
-    if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
-    const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
+    const routing::sequel then =
+        routing::after_refusal(r.route.attempt, reply, engine_.router(), engine_.policy_for(r));
+
+    if (engine_.layout() != detail::layout::one_server) review_server(on, then.said);
+    if (then.said.kind != routing::rejection::none && r.is_from_user()) on.count_refusal();
     if (engine_.router().tick() != before) note_move();
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
-    if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
-    go_on_after(r, said, from, s);
+    if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, then.said.kind, then.next);
+    if (then.next.lost_script && on.forget_scripts_before(r)) engine_.order().doubt_scripts_on(on);
+    if (!keeps_its_place(r, then)) return;
+    report(r, then, from);
+    engine_.dispatcher().perform(r, then.next);
 } catch (const std::bad_alloc&) {
     engine_.order().may_have_run(r);
     engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
@@ -142,48 +151,24 @@ void request_recovery::lost_by_proxy(request& r, std::string_view text) {
     engine_.fail(r, why, executed::unknown);
 }
 
-// Reads an error reply, and acts on what it says about the server.
-routing::redirect request_recovery::read_refusal(const request& r, std::string_view text, retry_on retries) {
-    routing::redirect said = routing::read_error_of(r.facts(), text, retries);
+routing::error_reply request_recovery::describe_reply(const request& r, std::string_view text) const {
+    const connection& on = *r.wire.on;
     // The connection that a session or a call keeps cannot change to reading from a replica.
-    const bool keeps_connection = r.route.session != nullptr || (r.leases() != nullptr && r.wire.on->held());
-    said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) && !keeps_connection &&
-                   r.is_from_user() && !r.own().bounded();
-    // It may have started before the first read was refused.
-    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) engine_.preparer().review_reader_for(r);
-    if (engine_.layout() == detail::layout::one_server) {
-        seek_successor(r, said, text);
-    } else {
-        review_server(*r.wire.on, said);
-    }
-    return said;
-}
-
-// For a single server. A script may have run before one of its writes was refused, but the server is a replica all the
-// same.
-void request_recovery::seek_successor(const request& r, routing::redirect& said, std::string_view text) {
-    using routing::rejection;
-    connection& on = *r.wire.on;
-    const bool redirects = said.kind == rejection::redirect;
-    if (!redirects && routing::read_program_error(text, slot_count, true).kind != rejection::read_only) return;
-    routing::router& router = engine_.router();
-    const bool reads_here = redirects && said.of_read && router.is_named_replica(on.node()) && said.target &&
-                            router.named(*said.target, on.node()) != on.node();
-    if (!r.is_from_user() || reads_here) return;
-    said.of_script = r.is_wrapped() || routing::runs_program(r.facts());
-    if (on.node() != router.primary(0)) return;
-    if (redirects && engine_.settings().max_redirects == 0) {  // The call fails, but the URL may lead to a successor.
-        static_cast<void>(engine_.updater().refused(on, {.kind = rejection::read_only, .target = {}}, r));
-        return;
-    }
-    said.next = engine_.updater().refused(on, said, r);
-    if (!redirects || said.next != routing::successor::missing) return;
-    // Until there is a successor, this is a server that refuses writes.
+    const bool keeps_connection = r.route.session != nullptr || (r.leases() != nullptr && on.held());
+    routing::error_reply reply{
+        .command = r.facts(),
+        .text = text,
+        .by = on.node(),
+        .is_from_user = r.is_from_user(),
+        .may_read_at_replica = !r.wants(demand::primary) && !keeps_connection && !r.own().bounded()};
+    if (engine_.layout() != detail::layout::one_server) return reply;
     const config& own = engine_.settings();
-    const bool needs_fresh_reads = own.max_staleness.count() != 0 || own.read_own_writes;
-    said.of_read = said.of_read && !on.reading() && !needs_fresh_reads &&
-                   engine_.refusal_of(on.node(), io::clock::now(), true) == nullptr;
-    if (!said.of_read) said.kind = rejection::read_only;
+    reply.may_read_at_former = !on.reading() && own.max_staleness.count() == 0 && !own.read_own_writes &&
+                               engine_.refusal_of(on.node(), io::clock::now(), true) == nullptr;
+    reply.demoted = [this, &r](const routing::redirect& said) {
+        return engine_.updater().refused(*r.wire.on, said, r);
+    };
+    return reply;
 }
 
 // The router has applied a MOVED or a REDIRECT, whether the command follows it now or after a wait.
@@ -192,25 +177,16 @@ void request_recovery::note_move() {
     engine_.preparer().review_reader();
 }
 
-// False: the request has failed. After ASK, later commands for other keys may run at the node. A separate call that is
-// redirected goes on at once: the later ones will follow it.
-bool request_recovery::keeps_its_place(request& r, const routing::step& s) {
-    using enum request_order::returning;
-    if (s.act == routing::action::finish || (s.asking && !s.lost_script)) return true;
-    if (s.lost_script || must_not_run_late(engine_, r)) return engine_.order().returned(r, strictly);
-    if (s.act == routing::action::wait) return engine_.order().returned(r, refused);
-    const bool passes_refused = s.reading && engine_.one_shard() && s.node == engine_.router().primary(0);
-    return (!r.has_caller() && !passes_refused) || engine_.order().returned(r, unharmed);
+// False: the request has failed, since a later write has overtaken it.
+bool request_recovery::keeps_its_place(request& r, const routing::sequel& then) {
+    return then.next.act == routing::action::finish || engine_.order().returned(r, then.why);
 }
 
-// Performs the step that follows the refusal, unless a later command has overtaken the request.
-void request_recovery::go_on_after(request& r, const routing::redirect& said, routing::node_id from,
-                                   const routing::step& s) {
-    if (s.lost_script && r.wire.on->forget_scripts_before(r)) engine_.order().doubt_scripts_on(*r.wire.on);
-    if (!keeps_its_place(r, s)) return;
+void request_recovery::report(const request& r, const routing::sequel& then, routing::node_id from) {
+    const routing::step& s = then.next;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
-    if (s.act == routing::action::send && said.sends_on() && !same_node) {
+    if (s.act == routing::action::send && then.said.sends_on() && !same_node) {
         ++(s.asking ? engine_.counters().ask : engine_.counters().moved);
         engine_.report().redirected(r, s, from);
     } else if (s.act == routing::action::wait && s.node != routing::no_node) {
@@ -220,7 +196,6 @@ void request_recovery::go_on_after(request& r, const routing::redirect& said, ro
         ++engine_.counters().retries;
         engine_.report().retried(r, *r.route.last_error);
     }
-    engine_.dispatcher().perform(r, s);
 }
 
 // The refusal may suggest that the address of the connection leads to another node by now.
@@ -243,13 +218,11 @@ void request_recovery::review_server(connection& on, const routing::redirect& sa
     other_connection_.ask(now + engine_.settings().connect_timeout);
 }
 
-void request_recovery::start_over(request& r, std::string_view text, bool in_order) {
-    const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
-    if (s.act != routing::action::send || (in_order && !engine_.is_synchronous()))
-        r.route.last_error = resp::read_server_error(text);
-    const auto how = in_order ? request_order::returning::strictly : request_order::returning::refused;
-    if (s.act != routing::action::finish && !engine_.order().returned(r, how)) return;
-    engine_.dispatcher().perform(r, s);
+void request_recovery::start_over(request& r, std::string_view text) {
+    const routing::sequel then{.next = r.route.attempt.start_over(engine_.router(), engine_.policy()),
+                               .why = routing::comeback::refused};
+    if (then.next.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
+    if (keeps_its_place(r, then)) engine_.dispatcher().perform(r, then.next);
 }
 
 bool request_recovery::has_overtaken(request& r, reply_view reply) noexcept {
@@ -269,22 +242,20 @@ bool request_recovery::loses_reply(request& r, reply_view reply) noexcept {
 // Of the requests in flight, those that can be sent to another primary.
 std::vector<casualty> request_recovery::repeatable_on(connection& c) const {
     c.track_plain();
-    std::vector<casualty> all;
-    for (request* const r : c.tracked_in_flight()) all.push_back({.who = r, .sent = true});
-    const auto decided = which_may_repeat(all);
     std::vector<casualty> repeatable;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const request& r = *all[i].who;
-        const bool may_repeat = decided[i].may_repeat || routing::is_repeated_by(engine_.settings().repeat, r.facts());
+    for (request* const r : c.tracked_in_flight()) {
         // The first attempt must not be able to overwrite later writes.
-        const bool is_harmless = c.is_superseded() || r.is_wrapped() || !routing::may_be_replicated(r.facts());
-        if (may_repeat && is_harmless && may_go_elsewhere(r)) repeatable.push_back(all[i]);
+        const bool is_harmless = c.is_superseded() || r->is_wrapped() || !routing::may_be_replicated(r->facts());
+        if (is_harmless && may_go_elsewhere(*r)) repeatable.push_back({.who = r, .sent = true});
     }
     return repeatable;
 }
 
+// A read is not sent again if a later write for its key has lost its reply.
 bool request_recovery::has_calls_to_drain(connection& c) const {
-    return repeatable_on(c).size() != c.tracked_in_flight().size();
+    const auto repeatable = repeatable_on(c);
+    const auto writes = [](const casualty& one) { return may_write(*one.who); };
+    return repeatable.size() != c.tracked_in_flight().size() || !std::ranges::is_partitioned(repeatable, writes);
 }
 
 void request_recovery::leave_former_primary(connection& c) {
@@ -345,41 +316,13 @@ void request_recovery::unsent(request& r, const error& why) noexcept {
     engine_.proceed(r, [&] { lost(r, loss, end); });
 }
 
-std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<const casualty> all) const {
-    std::vector<routing::unanswered> sent;
-    for (const casualty& c : all) {
-        if (!c.sent) continue;
-        const request& r = *c.who;
-        const bool allowed = r.own().repeatable();
-        const auto later = engine_.order().overtakers_of(r);
-        const bool lacks_record = later.has(routing::overtaker::sibling);
-        const bool written_after = lacks_record || later.has(routing::overtaker::sibling_with_record);
-        auto again = routing::second_run_of(r.facts());
-        const bool fails_alone = written_after && !allowed && again == routing::second_run::reads && !lacks_record;
-        if (written_after && !fails_alone && again != routing::second_run::skipped) again = routing::second_run::shows;
-        sent.push_back({.caller = r.order.caller,
-                        .slot = routing::order_key_of(r.facts(), engine_.one_shard()),
-                        .again = allowed && again == routing::second_run::shows ? routing::second_run::same : again,
-                        .allowed = allowed,
-                        .writes = !r.facts().info->has(command_flags::readonly),
-                        .fails_alone = fails_alone});
-    }
-    routing::decide_repeats(sent);
-    return sent;
-}
-
 void request_recovery::closing(connection& c, const connection_end& how) noexcept {
     engine_.fences().closing(c, how);
 }
 
 void request_recovery::lost(std::span<const casualty> all, const connection_end& how) noexcept {
-    const auto avoids_repeats = [this](const casualty& c) {
-        return !routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
-    };
-    std::vector<routing::unanswered> sent;
     try {
         engine_.order().lost(all);
-        sent = which_may_repeat(all);
     } catch (const std::bad_alloc&) {
         for (const casualty& c : all) {
             if (c.sent) engine_.order().may_have_run(*c.who);
@@ -387,20 +330,15 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
         }
         return;
     }
-    auto decided = sent.begin();
     for (const casualty& c : all) {
-        routing::loss l{.sent = c.sent,
-                        .cut_off = c.begun && how.by_server,
-                        .served = how.served,
-                        .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->sent_size(),
-                        .behind = static_cast<std::size_t>(&c - all.data())};
-        if (c.sent && avoids_repeats(c)) {
-            l.repeatable = decided->may_repeat;
-            l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
-                           decided->again != routing::second_run::skipped;
-        }
-        if (c.sent) ++decided;
+        const request& r = *c.who;
+        const routing::loss l{.sent = c.sent,
+                              .overtaken = engine_.order().is_overtaken(r),
+                              .cut_off = c.begun && how.by_server,
+                              .served = how.served,
+                              .no_way = how.why == errc::cannot_connect,
+                              .bytes = r.sent_size(),
+                              .behind = static_cast<std::size_t>(&c - all.data())};
         try {
             lost(*c.who, l, how);
         } catch (const std::bad_alloc&) {
@@ -425,16 +363,18 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     // else the refused credentials are the better reason
     if (shut_out || !r.route.attempt.was_shut_out()) r.route.last_error = as_lost(end.why);
     if (r.route.attempt.at() != routing::no_node) ++engine_.tally(r.route.attempt.at()).errors;
-    routing::retry_policy policy = engine_.policy_for(r);
-    // A connection that the client itself has closed does not count as a failure of the command.
-    const bool own_doing = end.by_user || end.why == errc::client_closed;
-    if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
     const routing::node_id from = r.route.attempt.at();
-    routing::step s = shut_out ? r.route.attempt.on_shut_out(engine_.router(), policy)
-                               : r.route.attempt.on_lost(how, engine_.router(), policy);
-    // Other calls need not wait because this one gets no connection of its own.
-    const bool has_no_order = r.terms().stands_alone || r.lease_reason() == routing::lease_reason::apart;
-    if (!how.sent && has_no_order && from != routing::no_node && engine_.nodes().answers(from)) s.own_reason = true;
+    const bool has_own_connection = r.terms().stands_alone || r.lease_reason() == routing::lease_reason::apart;
+    const routing::lost_call call{
+        .command = r.facts(),
+        .how = how,
+        .repeat = engine_.settings().repeat,
+        .by_server = end.by_server,
+        .is_shut_out = shut_out,
+        .is_on_purpose = end.by_user || end.why == errc::client_closed,
+        .is_its_own = has_own_connection && from != routing::no_node && engine_.nodes().answers(from)};
+    const routing::sequel then = routing::after_loss(r.route.attempt, call, engine_.router(), engine_.policy_for(r));
+    const routing::step& s = then.next;
     if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++engine_.counters().retries;
@@ -447,8 +387,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         const routing::node_id next = r.route.attempt.has_slot() ? primary_for(engine_, r) : from;
         if (next == from && engine_.router().is_primary(from) && engine_.fences().refuses_repeat(r, from)) return;
     }
-    if (s.act == routing::action::finish || engine_.order().returned(r, request_order::returning::unharmed))
-        engine_.dispatcher().perform(r, s);
+    if (keeps_its_place(r, then)) engine_.dispatcher().perform(r, s);
 }
 
 void request_recovery::repeat(request& r, const error& why) {
@@ -464,7 +403,7 @@ void request_recovery::leave_detour(request& r) {
 }
 
 void request_recovery::repeat_after_pause(request& r) {
-    if (!engine_.order().returned(r, request_order::returning::unharmed)) return;
+    if (!engine_.order().returned(r, routing::comeback::lost)) return;
     engine_.dispatcher().perform(
         r, {.act = routing::action::wait, .own_reason = true, .delay = engine_.settings().max_retry_delay});
 }
@@ -475,13 +414,15 @@ void request_recovery::start_again(request& r) {
 }
 
 bool request_recovery::held_back(request& r) {
+    // A later write may have ended while it was queued for its repeat.
+    if (engine_.order().is_overtaken(r) && !engine_.order().returned(r, routing::comeback::lost)) return true;
     const routing::node_id node = r.route.attempt.at();
     const bool is_leaving = engine_.uses_sentinel() && engine_.router().status(node).is_leaving();
     const bool waits = !engine_.order().lets_pass(r, request_order::origin::connection_ready) ||
                        (is_leaving && engine_.gate().keeps_for_successor(r, node));
     if (!waits && !engine_.fences().holds(r, node)) return false;
     // Later requests may still be queued where it comes from.
-    if (engine_.order().returned(r, request_order::returning::unharmed) && !waits) start_again(r);
+    if (engine_.order().returned(r, routing::comeback::lost) && !waits) start_again(r);
     return true;
 }
 

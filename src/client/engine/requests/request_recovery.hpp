@@ -1,5 +1,5 @@
-// What happens to a request after an error reply, or when its connection ends: routing::attempt and
-// routing::decide_repeats() decide, and the request_dispatcher performs the next step. Requires the engine's lock.
+// What happens to a request after an error reply, or when its connection ends: routing/retry/recovery.hpp decides, and
+// the request_dispatcher performs the next step. Requires the engine's lock.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 #include "client/connection/connection_events.hpp"
 #include "client/engine/requests/internal_query.hpp"
-#include "routing/retry/repeat_rule.hpp"
+#include "routing/retry/recovery.hpp"
 
 namespace valkeyxx::clients {
 
@@ -43,21 +43,18 @@ class request_recovery final : public request_events {
     [[nodiscard]] bool has_calls_to_drain(connection& c) const;
 
   private:
-    void seek_successor(const request& r, routing::redirect& said, std::string_view text);
     void review_server(connection& on, const routing::redirect& said);
     [[nodiscard]] std::vector<casualty> repeatable_on(connection& c) const;
     // The request gets the state that it would have if it had been tracked from its start.
     // @param read  what plain_features::choose() has noted in it
     void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
-    [[nodiscard]] routing::redirect read_refusal(const request& r, std::string_view text, retry_on retries);
+    [[nodiscard]] routing::error_reply describe_reply(const request& r, std::string_view text) const;
     void note_move();
-    [[nodiscard]] bool keeps_its_place(request& r, const routing::step& s);
-    void go_on_after(request& r, const routing::redirect& said, routing::node_id from, const routing::step& s);
+    [[nodiscard]] bool keeps_its_place(request& r, const routing::sequel& then);
+    void report(const request& r, const routing::sequel& then, routing::node_id from);
     // Sends a wrapped command again, without counting a retry.
-    void start_over(request& r, std::string_view text, bool in_order);
+    void start_over(request& r, std::string_view text);
     void lost_by_proxy(request& r, std::string_view text);
-    // One entry for each request that was sent.
-    [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;
     void lost(request& r, const routing::loss& how, const connection_end& end);
     void leave_detour(request& r);
 
