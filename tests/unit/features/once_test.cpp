@@ -432,9 +432,8 @@ TEST(once_groups, write_speaks_for_its_group) {
     };
     const auto read = get("a").encoded();
     const auto write = set("a", "1").encoded();
-    const auto harmful = incr("a").encoded();
     EXPECT_EQ(speaker({read, write, write}), 1U);
-    EXPECT_EQ(speaker({read, write, harmful, harmful}), 2U);
+    EXPECT_EQ(speaker({read, read, write, incr("a").encoded()}), 2U);
 }
 
 TEST(once_groups, commands_without_a_slot_are_cheap_among_those_for_many_slots) {
