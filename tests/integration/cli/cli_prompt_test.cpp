@@ -148,7 +148,7 @@ TEST(cli_prompt, ends_a_line_or_a_waiting_command_at_ctrl_c) {
         user.type("dropped");
         user.await("dropped");
         user.interrupt();
-        for (const char* waiting : {"BLPOP jobs 0\rSET later 1\r", "WAIT 5 0\r"}) {
+        for (const char* waiting : {"WAIT 5 0\r", "BLPOP jobs 0\rSET later 1\r"}) {
             user.type(waiting);
             await_blocked(server, 1);
             EXPECT_THAT(user.interrupt(), HasSubstr("(interrupted"));
