@@ -118,8 +118,7 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
     if (s.act == routing::action::send) {
         if (engine_.order().lets_pass(r, request_order::origin::routed, s)) send(r, s);
     } else if (s.act == routing::action::wait) {
-        if (!engine_.gate().keeps_waiting(r, s))
-            engine_.order().wait_until(r, io::clock::now() + s.delay);
+        if (!engine_.gate().keeps_waiting(r, s)) engine_.order().wait_until(r, io::clock::now() + s.delay);
     } else {
         const auto end =
             routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.whole_size(), r.route.last_error);
