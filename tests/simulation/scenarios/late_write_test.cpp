@@ -7,6 +7,8 @@
 
 #include "scenarios/support/scenario.hpp"
 
+#include <valkeyxx/observer.hpp>
+
 namespace valkeyxx::scenarios::late_write_test {
 namespace {
 

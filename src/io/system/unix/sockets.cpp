@@ -94,7 +94,7 @@ void reset_connection(int socket) noexcept {
     static_cast<void>(::setsockopt(socket, SOL_SOCKET, SO_LINGER, &none, sizeof none));
 #ifdef __linux__
     const sockaddr nowhere{.sa_family = AF_UNSPEC, .sa_data = {}};  // A forked child would keep the socket open.
-    static_cast<void>(::connect(socket, &nowhere, sizeof nowhere));
+    [[maybe_unused]] const int failed = ::connect(socket, &nowhere, sizeof nowhere);  // then close() resets it
 #endif
 }
 
