@@ -178,5 +178,20 @@ SCENARIO(suspicion, of_confirmed_writes_fails_all_calls_if_the_node_has_not_answ
     EXPECT_EQ(ending_of(call(c, get("f"))), "cannot_connect, not run");
 }
 
+struct a_suspicion {};
+
+// Between its calls, a synchronous client sends nothing of the rest.
+SCENARIO(a_suspicion, after_an_upload_that_was_given_up_fails_no_call_with_when_down_fail) {
+    deployment well{one_server};
+    client c{well.settings("when_down=fail")};
+    c.connect();
+    EXPECT_FALSE(c.try_execute(set("large", std::string(4'000'000, 'x')).within(1ms)).has_value());
+    for (int i = 0; i < 4; ++i) {
+        pass(600ms);
+        EXPECT_EQ(ending_of(c.try_execute(blpop("jobs", 1ms))), "ok");
+    }
+    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::suspicion_test

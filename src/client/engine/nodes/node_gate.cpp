@@ -48,11 +48,13 @@ bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
     return engine_.settings().when_down == down_policy::fail && status.is_down();
 }
 
-// The node may pause only writes, or the connection of confirmed writes may recover later than the shared one.
+// The node may pause only writes, or the connection of confirmed writes may recover later than the shared one. And a
+// synchronous client sends the rest of a large command that was given up only while another call waits.
 bool node_gate::passes_silence(const request& r, routing::node_id node) const noexcept {
+    const connection* const shared = engine_.nodes().shared_connection(node);
+    if (engine_.is_synchronous() && shared != nullptr && shared->queued_bytes() != 0) return true;
     const side_channel* const side = engine_.nodes().side_channel_to(node);
-    return !r.is_confirmed() && side != nullptr && engine_.nodes().answers(node) &&
-           !side->is_silent_like(*engine_.nodes().shared_connection(node));
+    return !r.is_confirmed() && side != nullptr && engine_.nodes().answers(node) && !side->is_silent_like(*shared);
 }
 
 // --- requests that arrive ---
