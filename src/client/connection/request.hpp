@@ -171,6 +171,7 @@ class request : public timed,
         bool after_multi : 1 = false;       ///< of its session: the server only queues it
         bool shares_request : 1 = false;    ///< it may be sent together with other calls: see gathered_writes
         bool was_overtaken : 1 = false;     ///< as its order_entry, when it has ended
+        bool was_early : 1 = false;         ///< it was last refused before an earlier call that had to be sent again
         routing::detour detour = routing::detour::none;           ///< whether it passes a large transfer
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
@@ -434,7 +435,7 @@ class request : public timed,
         order.detour = routing::detour::none;
         route.demands.keep_only(demand::own_target);
         order.named = order.may_arrive = order.after_multi = order.follows_write = order.shares_request = false;
-        order.was_overtaken = false;
+        order.was_overtaken = order.was_early = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = room.began_plain = false;

@@ -267,7 +267,7 @@ void once_call::failed(child_request& child, error why) noexcept {
                 why = engine_.with_circumstances(call_, own, why.executed())
                           .refusing(std::string{info_of(commands_[nth - 1]).name});
             }
-        } else if (!why.may_have_run()) {
+        } else if (!why.may_have_run() && !call_.order.was_early) {  // else its reads may have missed a write
             keep_replies(beside);
         }
     } catch (const std::bad_alloc&) {

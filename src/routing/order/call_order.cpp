@@ -114,12 +114,16 @@ void call_order::may_have_run(const call& c, bool is_repeated) noexcept {
         set_overtaken(static_cast<call&>(*found), true);
 }
 
-bool call_order::has_run_early(call& read) noexcept {
+bool call_order::is_early(const call& read) const noexcept {
     const auto is_to_run = [&](const standing& other, const sequence_name& in) {
         const bool has_failed = other.is(call_trait::overtaken) && !other.is(call_trait::may_have_record);
         return other.stage >= call_stage::returned && !has_failed && must_follow(read.now(), other, in);
     };
-    if (returned_ == 0 || sequences::find(read, nearest::before, is_to_run) == nullptr) return false;
+    return returned_ != 0 && sequences::find(read, nearest::before, is_to_run) != nullptr;
+}
+
+bool call_order::has_run_early(call& read) noexcept {
+    if (!is_early(read)) return false;
     standing next = in_client(read.now(), call_stage::early);
     next.traits.add(call_trait::behind_write);
     change(read, next);
@@ -138,13 +142,13 @@ void call_order::set_overtaken(call& c, bool is_overtaken) noexcept {
 auto call_order::judge(call& c) noexcept -> verdict {
     assert(c.awaits_verdict());
     if (c.is_overtaken()) return c.now().stage == call_stage::early ? judge_overtaken_read(c) : verdict::overtaken;
-    const auto is_early = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::early; };
+    const auto is_early_read = [](const standing& s, const auto& /*in*/) { return s.stage == call_stage::early; };
     const auto is_open = [](const standing& s, const auto& /*in*/) { return s.stage >= call_stage::returned; };
     // New calls wait behind this one, so these become fewer. That would not be so with reads that may pass it.
     const auto is_sent = [&c](const standing& s, const sequence_name& in) {
         return s.stage == call_stage::sent && !are_unrelated_reads(s, c.now(), in);
     };
-    auto* const later = sequences::find(c, nearest::after, is_early) != nullptr
+    auto* const later = sequences::find(c, nearest::after, is_early_read) != nullptr
                             ? sequences::find(c, nearest::after, is_open)
                             : sequences::find(c, nearest::last_after, is_sent);
     if (later != nullptr) {

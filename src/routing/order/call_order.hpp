@@ -70,6 +70,8 @@ class call_order {
     void returned(call& c, comeback why, bool may_have_run) noexcept;
     /// The call may have run, and is a write or cannot run again. See routing::overtakes().
     void may_have_run(const call& c, bool is_repeated = false) noexcept;
+    /// Whether an earlier call that the read has to follow will be sent again.
+    [[nodiscard]] bool is_early(const call& read) const noexcept;
     /// A read has its reply. True: it has run too early, and awaits_verdict().
     [[nodiscard]] bool has_run_early(call& read) noexcept;
     void set_overtaken(call& c, bool is_overtaken) noexcept;

@@ -183,6 +183,24 @@ SCENARIO(one_order, holds_the_calls_for_each_argument_of_an_unknown_command_unti
     EXPECT_EQ(ending_of(argument.get()) + ending_of(unknown.get()), "okok");
 }
 
+// The server runs the read of the group although it refuses the group's write.
+SCENARIO(one_order, fails_the_read_of_a_refused_group_that_has_passed_a_write) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, set("b", "old").exactly_once()).value();
+    refuse_writes(servers.primary(), true);
+    const auto write = start(c, set("b", "new"));
+    pipeline group;
+    group.add(incr("{b}first").exactly_once().retry(retry_on::nothing));
+    const auto read = group.add(get("b").retry(retry_on::nothing));
+    group.add(incr("{b}last").exactly_once().retry(retry_on::nothing));
+    const auto replies = start(c, group);
+    pass(100ms);
+    refuse_writes(servers.primary(), false);
+    EXPECT_EQ(ending_of(write.get()), "ok");
+    EXPECT_FALSE(replies.get()[read].has_value());
+}
+
 SCENARIO(one_order, lets_reads_wait_behind_a_refused_write_without_sending_them_again_and_again) {
     deployment servers{three_shards};
     async_cluster c{servers.settings()};

@@ -478,6 +478,7 @@ bool request_order::returned(request& r, routing::comeback why, const request* i
 
 bool request_order::has_run_early(request& r, reply_view reply) noexcept try {
     order_entry& e = *r.order.entry;
+    r.order.was_early = r.is_wrapped() && calls_.is_early(e);
     if (!calls_.has_returned_calls() || is_refusal(r, reply)) return false;
     // A transaction that only reads may still need its confirmation.
     if (reply.is_error() || !can_read_again(r) || r.is_confirmed()) {
