@@ -201,6 +201,16 @@ SCENARIO(one_order, fails_the_read_of_a_refused_group_that_has_passed_a_write) {
     EXPECT_FALSE(replies.get()[read].has_value());
 }
 
+SCENARIO(one_order, lets_no_large_pipeline_pass_the_parts_of_a_call_that_waits_for_the_first_topology) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("max_in_flight=32")};
+    const auto split = start(c, across_slots(mget("b", "c")));
+    pipeline large;
+    for (int i = 0; i < 40; ++i) large.add(set("b", "new"));
+    EXPECT_TRUE(call(c, large).ok());
+    EXPECT_EQ(split.get().value().front(), std::nullopt);
+}
+
 SCENARIO(one_order, lets_reads_wait_behind_a_refused_write_without_sending_them_again_and_again) {
     deployment servers{three_shards};
     async_cluster c{servers.settings()};

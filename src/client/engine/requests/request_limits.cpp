@@ -45,11 +45,13 @@ bool request_limits::admits(request& r) {
     const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits ||
                           has_room_after_pause(r.wire_size()) || r.is_wrapped();  // which takes the room of its call
     const bool waits = may_wait && !engine_.closed();
-    if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
     if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.wire_size())) return true;
-    r.room.counted = false;
     // A pipeline is accepted or refused as a whole.
-    if (!waits && (engine_.closed() || r.has_caller() || !may_wait_behind_large(r.facts(), {1, r.wire_size()}))) {
+    const bool is_accepted =
+        waits || (!engine_.closed() && !r.has_caller() && may_wait_behind_large(r.facts(), {1, r.wire_size()}));
+    if (is_accepted && r.is_part()) return true;  // Its call is admitted. In the queue, later calls would pass it.
+    r.room.counted = false;
+    if (!is_accepted) {
         const bool is_full = !engine_.closed();
         engine_.refuse_as_is(
             r, is_full ? error{{.code = errc::queue_full, .text = load(), .command = r.name()}} : engine_.end_reason());
