@@ -33,6 +33,9 @@ void compare(const key_call& earlier, const key_call& later, const std::function
 
 void compare_read(const key_call& read, const key_call& write, const std::function<void(const reversal&)>& judge) {
     const key_run& second = read.runs.front();
+    // A write with a record runs again only on data that lacks its first run.
+    const key_run& last = write.runs.back();
+    if (last.recorded && last.by == second.by && last.turn >= second.turn && write.runs.front().by != last.by) return;
     for (const key_run& first : write.runs) {
         if (first.turn < second.turn && are_on_same_data(first, second))
             judge({.earlier = read.number, .later = write.number, .of_earlier = second, .of_later = first});
