@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <exception>
 #include <string>
 #include <utility>
@@ -45,6 +46,18 @@ void fill_closed_outputs() {
     }
 }
 
+// Returns the arguments, and erases them where the list of processes shows them: any option, URL or command may have a
+// password. Only a first word of letters stays, which is a subcommand or the name of a command.
+std::vector<std::string> take_arguments(int argc, char** argv) {
+    std::vector<std::string> words;
+    for (int i = 1; i < argc; ++i) {
+        const std::string& word = words.emplace_back(argv[i]);
+        const bool is_name = i == 1 && std::ranges::all_of(word, [](unsigned char c) { return std::isalpha(c) != 0; });
+        if (!is_name) std::fill_n(argv[i], word.size(), '\0');
+    }
+    return words;
+}
+
 std::string help_of(const CLI::App& program) {
     const auto chosen = program.get_subcommands();
     return "valkeyxx " + (chosen.empty() ? "" : chosen.front()->get_name() + " ") + "--help";
@@ -53,10 +66,11 @@ std::string help_of(const CLI::App& program) {
 }  // namespace
 
 int valkeyxx::cli::run_program(int argc, char** argv) {
+    const std::vector<std::string> given = take_arguments(argc, argv);
     fill_closed_outputs();
-    valkeyxx::cli::remember_urls(argc, argv);
-    const auto fail = [argc, argv](const std::string& sentence) {
-        complain(without_keys(without_urls(sentence), {argv, argv + argc}));
+    remember_urls(given);
+    const auto fail = [&given](const std::string& sentence) {
+        complain(without_keys(without_urls(sentence), given));
         return 1;
     };
     CLI::App program{"Valkey clusters from the command line.", "valkeyxx"};
@@ -80,7 +94,7 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
         "--memkeys, --hotkeys, --stat, --latency, or only a server, for the prompt.\n"
         "Example: valkeyxx -h 127.0.0.1 -p 7000 GET user:1");
     try {
-        auto words = valkeyxx::cli::own_words(program, {argv + 1, argv + argc}, ::isatty(STDIN_FILENO) != 0);
+        auto words = valkeyxx::cli::own_words(program, given, ::isatty(STDIN_FILENO) != 0);
         std::reverse(words.begin(), words.end());  // CLI11 expects them in reverse order
         program.parse(std::move(words));
         if (prompt.chosen()) return prompt.run();
@@ -102,8 +116,8 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
     } catch (const CLI::RequiredError& missing) {
         std::string what = missing.what();
         if (program.get_subcommands().empty()) {
-            what = argc > 1 && argv[1][0] != '-'
-                       ? std::string{"there is no subcommand "} + argv[1]
+            what = !given.empty() && !given[0].starts_with('-')
+                       ? "there is no subcommand " + given[0]
                        : what + "; to run the lines of stdin, name the server with -h, -p, -s or --url";
         }
         return fail(what + " (see " + help_of(program) + ")");

@@ -45,6 +45,10 @@ std::string check_reader(const std::string& text) {
     return "\"" + text + "\" is not one of " + names;
 }
 
+std::string check_not_empty(const std::string& text) {
+    return text.empty() ? "the value is empty" : "";
+}
+
 std::string variable(const char* name) {
     const char* const found = std::getenv(name);
     return found == nullptr ? std::string{} : found;
@@ -62,7 +66,7 @@ void connection_options::add_host(CLI::App& app) {
     app.set_help_flag("--help", "Print this help message and exit; -h without a value does the same");
     app.add_option_function<std::string>(
            "-h", [this](const std::string& text) { said_.host = text; },
-           "Host of the server, instead of the URL's; 127.0.0.1 if only -p is given")
+           "Host of the server, instead of that of --url (default: 127.0.0.1)")
         ->type_name("HOST")
         ->take_last();
 }
@@ -79,7 +83,7 @@ void connection_options::add_servers(CLI::App& app) {
         "sentinels name: valkey+sentinel://HOST:PORT[,HOST:PORT...]/SERVICE; a Unix socket: unix:///PATH. Without this "
         "option, the variable VALKEY_URL is used");
     add_host(app);
-    add("-p", said_.port, "PORT", "Port of the server, instead of the URL's; 6379 if only -h is given")->take_last();
+    add("-p", said_.port, "PORT", "Port of the server, instead of that of --url (default: 6379)")->take_last();
     add("-s", said_.socket, "SOCKET", "Unix socket of the server, instead of the URL's hosts")->take_last();
     add("-n", said_.database, "DATABASE", "Numbered database, instead of the URL's")->take_last();
     add("-a,--pass", said_.password, "PASSWORD",
@@ -89,10 +93,12 @@ void connection_options::add_servers(CLI::App& app) {
 
 void connection_options::add_cluster(CLI::App& app, const std::string& deadline_help) {
     add_servers(app);
-    app.add_option("--user", user_, "User, instead of the URL's")->type_name("NAME");
+    app.add_option("--user", user_, "User, instead of the URL's")->type_name("NAME")->check(check_not_empty);
     auto* file = app.add_option("--password-file", password_file_, "Read the password from the first line of this file")
-                     ->type_name("FILE");
-    app.add_flag("--askpass", ask_, "Ask for the password on the terminal")->excludes(file);
+                     ->type_name("FILE")
+                     ->check(check_not_empty)
+                     ->excludes("-a");
+    app.add_flag("--askpass", ask_, "Ask for the password on the terminal")->excludes(file)->excludes("-a");
     app.add_flag("--no-auth-warning", no_warning_, "Do not warn about a password on the command line");
     transport_.add_options(app);
     app.add_option("--deadline", deadline_, deadline_help)
@@ -112,11 +118,6 @@ void connection_options::add_reads(CLI::App& app) {
         ->type_name("ZONE");
 }
 
-std::optional<server_name> connection_options::name_in(const config& settings) const {
-    if (settings.seeds.size() != 1 || !settings.service.empty()) return std::nullopt;
-    return server_name{.address = settings.seeds.front(), .is_exact = said_.host || said_.port || said_.socket};
-}
-
 password_sources connection_options::passwords() const {
     const auto around = environment();
     return {.around = around, .uses_url_variable = !around.url.empty() && !names_server(), .file = password_file_};
@@ -124,14 +125,15 @@ password_sources connection_options::passwords() const {
 
 config connection_options::settings(const std::string& last_url) const {
     auto around = environment();
-    if (around.url.empty()) around.url = last_url;
+    if (around.url.empty() && !names_server()) around.url = last_url;
     auto said = said_;
     said.password_follows = ask_ || !password_file_.empty();
+    said.has_user = !user_.empty();
+    said.has_tls = transport_.has_tls();
     auto [settings, shows_password] = choose_servers(said, around);
     if (shows_password && !no_warning_) {
-        std::cerr
-            << "valkeyxx: warning: other users of this machine can see a password on the command line; use VALKEY_URL, "
-               "VALKEYCLI_AUTH, --password-file or --askpass instead\n";
+        std::cerr << "valkeyxx: warning: other users of this machine can see a password on the command line while the "
+                     "program starts; use VALKEY_URL, VALKEYCLI_AUTH, --password-file or --askpass instead\n";
     }
     if (!user_.empty()) settings.username = user_;
     if (!password_file_.empty()) {
@@ -160,6 +162,13 @@ config connection_options::settings(const std::string& last_url) const {
     }
     settings.watcher = observation_.watcher();
     return settings;
+}
+
+config connection_options::probing_settings() const {
+    config all = settings();
+    if (!has_deadline()) all.command_timeout = std::chrono::seconds{2};
+    if (!transport_.has_timeout()) all.connect_timeout = all.command_timeout;
+    return all;
 }
 
 }  // namespace valkeyxx::cli

@@ -8,7 +8,6 @@
 
 #include <valkeyxx/config.hpp>
 
-#include "cli/connection/command_scope.hpp"
 #include "cli/observation/observation.hpp"
 #include "cli/options/server_choice.hpp"
 #include "cli/options/transport_options.hpp"
@@ -32,12 +31,12 @@ class connection_options {
     /// wrong options, valkeyxx::exception for a wrong URL, and std::runtime_error if there is no password.
     /// @param last_url  used if neither the options nor the environment name a server
     [[nodiscard]] config settings(const std::string& last_url = {}) const;
-    /// nullopt if these settings have several hosts, or those of sentinels.
-    [[nodiscard]] std::optional<server_name> name_in(const config& settings) const;
+    /// The same for looking at nodes that may hang: a short deadline by default, which also limits connecting.
+    [[nodiscard]] config probing_settings() const;
     [[nodiscard]] password_sources passwords() const;
     [[nodiscard]] bool has_deadline() const { return !deadline_.empty(); }
     /// On the command line, and not only in the environment.
-    [[nodiscard]] bool names_server() const { return said_.url || said_.host || said_.port || said_.socket; }
+    [[nodiscard]] bool names_server() const { return said_.url || said_.has_address(); }
 
   private:
     void add_servers(CLI::App& app);

@@ -21,14 +21,14 @@ bool takes_path(std::string_view option) {
 
 }  // namespace
 
-std::string without_keys(const std::string& error, std::span<const char* const> words) {
+std::string without_keys(const std::string& error, std::span<const std::string> words) {
     constexpr std::size_t recognized_by = 10;  // characters; an error may escape a line end, or cut the word short
     bool is_quoted = false;
     for (std::size_t i = 0; i < words.size(); ++i) {
         const std::string_view word = words[i];
         const std::string_view option = word.substr(0, word.find('='));
         const std::string_view value = option != word         ? word.substr(option.size() + 1)
-                                       : i + 1 < words.size() ? words[i + 1]
+                                       : i + 1 < words.size() ? std::string_view{words[i + 1]}
                                                               : "";
         if (takes_path(option) && detail::is_key_text(value)) return needs_path(option);
         is_quoted =

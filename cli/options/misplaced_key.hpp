@@ -10,7 +10,7 @@ namespace valkeyxx::cli {
 
 /// The error, or another one in its place if it may show a part of a key in the words of the command line. A shell may
 /// have split the key into many words.
-[[nodiscard]] std::string without_keys(const std::string& error, std::span<const char* const> words);
+[[nodiscard]] std::string without_keys(const std::string& error, std::span<const std::string> words);
 
 /// Throws std::runtime_error if a path is the text of a key. The library does not look at paths that it does not need,
 /// but `doctor` prints them.

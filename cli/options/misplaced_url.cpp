@@ -16,9 +16,8 @@ std::vector<std::string>& urls() {
 
 }  // namespace
 
-void remember_urls(int argc, char** argv) {
-    for (int i = 1; i < argc; ++i) {
-        const std::string word{argv[i]};
+void remember_urls(std::span<const std::string> words) {
+    for (const std::string& word : words) {
         std::string scheme = word.substr(0, std::min(word.find("://"), word.size()));
         std::transform(scheme.begin(), scheme.end(), scheme.begin(), [](unsigned char c) { return std::tolower(c); });
         // Other URLs without a user are keys and values.

@@ -17,6 +17,10 @@ struct server_words {
     std::optional<std::string> password{};
     std::optional<std::string> database{};
     bool password_follows = false;  ///< the password is read from a file, or the user is asked for it
+    bool has_user = false;
+    bool has_tls = false;
+
+    [[nodiscard]] bool has_address() const { return host || port || socket; }
 };
 
 /// The environment variables; empty if they are not set.
@@ -34,7 +38,7 @@ struct password_sources {
 
 struct chosen_servers {
     config settings;
-    bool shows_password;  ///< it is on the command line, where all users of the machine can read it
+    bool shows_password;  ///< it is on the command line, where all users of the machine can read it at the start
 };
 
 /// Throws CLI::ValidationError for wrong options, and `exception` for a wrong URL.

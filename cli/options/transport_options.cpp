@@ -1,5 +1,6 @@
 #include "cli/options/transport_options.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include <CLI/Config.hpp>
@@ -53,14 +54,18 @@ void transport_options::add_options(CLI::App& app) {
     app.add_option("--name", client_name_, "Name of the connections in CLIENT LIST")->type_name("NAME");
 }
 
+bool transport_options::has_tls() const {
+    const auto is_given = [this](const tls_text_option& one) { return app_->count(one.name) != 0; };
+    return tls_.enabled || is_insecure_ || std::ranges::any_of(tls_text_options, is_given);
+}
+
 void transport_options::apply(config& settings) const {
-    if (tls_.enabled || is_insecure_) settings.tls.enabled = true;
+    if (has_tls()) settings.tls.enabled = true;
     if (is_insecure_) settings.tls.verify = tls_verify::none;
     for (const tls_text_option& one : tls_text_options) {
         if (app_->count(one.name) == 0) continue;
         if ((tls_.*one.field).empty()) throw CLI::ValidationError{std::string{one.name} + ": the value is empty"};
         settings.tls.*one.field = tls_.*one.field;
-        settings.tls.enabled = true;
     }
     if (const auto limit = parse_seconds(connect_timeout_)) {
         settings.connect_timeout = limit->count() == 0 ? settings.command_timeout : *limit;

@@ -22,6 +22,8 @@ class transport_options {
     void add_options(CLI::App& app);
     /// Overrides what the URL has said. Each option for TLS turns it on.
     void apply(config& settings) const;
+    [[nodiscard]] bool has_tls() const;
+    [[nodiscard]] bool has_timeout() const { return !connect_timeout_.empty(); }
 
   private:
     const CLI::App* app_ = nullptr;

@@ -67,10 +67,7 @@ int subcommand::run() const {
     }
     if (once && count_ == 0) plan.count = 1;
     if (given("--interval")) plan.interval = time_between_updates(interval_);
-    config settings = connection_.settings();
-    if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
-    settings.connect_timeout = settings.command_timeout;
-    run_updates(settings, plan);
+    run_updates(connection_.probing_settings(), plan);
     return 0;
 }
 

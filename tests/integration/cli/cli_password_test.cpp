@@ -13,8 +13,11 @@
 #include "support/saved_text.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
+#include "testing/system/process.hpp"
 #include "testing/system/socket.hpp"
 #include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_password_test {
 namespace {
@@ -81,6 +84,28 @@ TEST(cli_password, on_the_command_line_is_warned_of) {
     EXPECT_EQ(open.out, "0\n");
     EXPECT_NE(open.err.find("warning: other users of this machine can see a password"), std::string::npos) << open.err;
     EXPECT_EQ(cli({"scan", "--count-only"}, stdout_is::pipe, {"VALKEY_URL=" + url(":open%20sesame@")}), success("0\n"));
+}
+
+TEST(cli_password, of_two_options_is_refused) {
+    expect_failure(count_keys({"--url", url(), "-a", "x", "--askpass"}), "--pass excludes --askpass", "--help)");
+    expect_failure(count_keys({"--url", url(), "-a", "x", "--password-file", "f"}), "--pass excludes", "--help)");
+    expect_failure(count_keys({"--url", url(), "--user", ""}), "--user: the value is empty", "--help)");
+}
+
+TEST(cli_password, leaves_the_list_of_processes_wherever_it_stands) {
+    if (!std::ifstream{"/proc/self/cmdline"}) GTEST_SKIP() << "the system has no /proc";
+    const temp_dir folder;
+    process program;
+    program.start({{VALKEYXX_CLI, "exec", "--url=" + url(":sesame@"), "-a", "open sesame", "--no-auth-warning", "-r",
+                    "-1", "-i", "0.1", "ACL", "SETUSER", "ada", ">sesame"},
+                   folder.file("out"),
+                   folder.path()});
+    poll_until("a reply", [&] { return !lines_of(folder.file("out")).empty(); });
+    EXPECT_EQ(lines_of(folder.file("out")).front(), "OK");
+    std::string listed;
+    std::getline(std::ifstream{"/proc/" + std::to_string(program.pid()) + "/cmdline"}, listed);
+    std::erase(listed, '\0');
+    EXPECT_EQ(listed, VALKEYXX_CLI "exec");
 }
 
 // The program has a terminal of its own, and gets what is typed as soon as it asks.

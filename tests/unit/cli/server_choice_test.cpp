@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include <CLI/Error.hpp>
 
@@ -65,21 +66,48 @@ TEST(server_choice, of_a_password_goes_before_what_any_form_of_url_says) {
     EXPECT_EQ(refused({.url = "valkey://:pw@h", .password = ""}), "-a: the password is empty");
 }
 
-TEST(server_choice, of_another_server_drops_the_replicas_of_the_url) {
+TEST(server_choice, is_refused_where_it_would_drop_a_part_of_the_command_line) {
     const std::string url = "valkey://h?replicas=r&read_from=prefer_replica";
-    EXPECT_EQ(chosen({.url = url, .host = "i"}), meant_by("valkey://i"));
-    EXPECT_EQ(chosen({.url = url, .port = "7000"}), meant_by("valkey://127.0.0.1:7000"));
-    EXPECT_EQ(chosen({.url = url, .socket = "/run/s"}), meant_by("unix:///run/s"));
+    for (const server_words& said : std::vector<server_words>{{.url = url, .host = "i"},
+                                                              {.url = url, .port = "7000"},
+                                                              {.url = url, .socket = "/run/s"},
+                                                              {.url = "valkeys://h", .socket = "/run/s"},
+                                                              {.url = "valkey+sentinel://h/m", .socket = "/run/s"},
+                                                              {.host = "h", .socket = "/run/s"},
+                                                              {.port = "1", .socket = "/run/s"},
+                                                              {.url = "valkey://a:1,b:1", .port = "2"},
+                                                              {.url = "valkey://a:1,a:2", .host = "b"}}) {
+        EXPECT_NE(refused(said), "taken") << said.url.value_or("");
+    }
     EXPECT_EQ(chosen({.url = url, .database = "2"}), meant_by("valkey://h/2?replicas=r&read_from=prefer_replica"));
-    EXPECT_EQ(chosen({.url = "valkey://h?read_from=random", .host = "i"}), meant_by("valkey://i?read_from=random"))
-        << "it may be a cluster";
+}
+
+TEST(server_choice, is_refused_where_it_would_drop_a_part_of_the_variable) {
+    const auto lost = [](const server_words& said, const std::string& url) {
+        const std::string why = refused(said, {.url = url});
+        return why.substr(0, why.find(','));
+    };
+    const server_words both{.host = "i", .port = "1"};
+    EXPECT_EQ(lost(both, "valkey://h/2"), "VALKEY_URL has a database (-n)");
+    EXPECT_EQ(lost({.socket = "/run/s"}, "rediss://h"), "VALKEY_URL has TLS (--tls)");
+    EXPECT_EQ(lost(both, "valkey://reader:pw@h"), "VALKEY_URL has a user (--user)");
+    EXPECT_EQ(lost({.port = "1"}, "valkey://h"), "VALKEY_URL has a host (-h)");
+    EXPECT_EQ(lost({.host = "i"}, "valkey://h:7000"), "VALKEY_URL has a port (-p)");
+    for (const std::string url : {"valkey://h?confirmed_by=1", "unix:///run/s?db=2", "valkey://ada@h", "what"}) {
+        EXPECT_EQ(lost(both, url), "VALKEY_URL has further settings") << url;
+    }
+    EXPECT_EQ(lost({.host = "i", .database = "0", .has_user = true, .has_tls = true}, "valkeys://u:p@h/2"), "taken");
+    EXPECT_EQ(lost({.port = "1"}, "valkey://localhost:7000,localhost:7001"), "taken");
+    EXPECT_EQ(lost({.url = "valkey://i", .port = "1"}, "valkeys://h/2"), "taken");
 }
 
 TEST(server_choice, of_a_host_leaves_the_rest_of_the_url) {
     EXPECT_EQ(chosen({.url = "valkeys://u:p@h:1/2?no_touch=yes", .host = "i"}),
-              meant_by("valkeys://u:p@i:6379/2?no_touch=yes"));
+              meant_by("valkeys://u:p@i:1/2?no_touch=yes"));
+    EXPECT_EQ(chosen({.url = "valkey://[::2]:1,[::2]:2", .port = "3"}), meant_by("valkey://[::2]:3"));
+    EXPECT_EQ(chosen({.url = "valkey://a:1,b:2", .host = "c", .port = "3"}), meant_by("valkey://c:3"));
     EXPECT_EQ(chosen({.url = "redis-socket:///run/s?db=1", .port = "7000"}), meant_by("valkey://127.0.0.1:7000/1"));
-    EXPECT_EQ(chosen({.url = "valkeys://:pw@h:1", .socket = "/run/my server.sock"}),
+    EXPECT_EQ(chosen({.url = "valkey://:pw@h:1", .socket = "/run/my server.sock"}),
               meant_by("unix://:pw@/run/my server.sock"));
     EXPECT_EQ(chosen({.host = "::1", .database = "3"}), meant_by("valkey://[::1]/3"));
     EXPECT_EQ(chosen({.host = "[::1]", .port = "7000"}), meant_by("valkey://[::1]:7000"));
@@ -87,7 +115,7 @@ TEST(server_choice, of_a_host_leaves_the_rest_of_the_url) {
 }
 
 TEST(server_choice, of_another_server_sends_it_no_password_from_the_environment) {
-    const cli::surroundings around{.url = "valkeys://ada:secret@h:1/2?no_touch=yes"};
+    const cli::surroundings around{.url = "valkey://:secret@h"};
     EXPECT_EQ(chosen({.host = "other"}, around), meant_by("valkey://other"));
     EXPECT_EQ(chosen({.socket = "/run/s"}, around), meant_by("unix:///run/s"));
 }
@@ -97,7 +125,7 @@ TEST(server_choice, takes_the_password_of_the_environment_where_there_is_none) {
     EXPECT_EQ(chosen({}, around), meant_by("valkey://:pw@h"));
     EXPECT_EQ(chosen({.password = "own"}, around), meant_by("valkey://:own@h"));
     EXPECT_EQ(chosen({.url = "valkey://ada@i"}, around), meant_by("valkey://ada:pw@i"));
-    EXPECT_EQ(chosen({.port = "1"}, around), meant_by("valkey://:pw@127.0.0.1:1"));
+    EXPECT_EQ(chosen({.host = "i"}, around), meant_by("valkey://:pw@i"));
     for (const std::string url : {"valkey://u:x@h", "redis://h?username=u&pass=x"}) {
         EXPECT_EQ(chosen({}, {.url = url, .password = "pw"}), meant_by("valkey://u:x@h")) << url;
     }
@@ -123,6 +151,7 @@ TEST(server_choice, tells_whether_others_can_read_a_password) {
     };
     EXPECT_TRUE(shown({.url = "valkey://:pw@h"}));
     EXPECT_TRUE(shown({.url = "redis://h?password=pw", .host = "i"}));
+    EXPECT_TRUE(shown({.url = "valkey://h?proxy=socks5://u:pw@p:1"}));
     EXPECT_TRUE(shown({.password = "pw"}, {.url = "valkey://h"}));
     EXPECT_FALSE(shown({.url = "valkey://ada@h", .password_follows = true}));
     EXPECT_FALSE(shown({.url = "valkey://h"}, {.password = "pw"}));
