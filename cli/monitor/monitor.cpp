@@ -71,6 +71,7 @@ int monitoring::run() const {
     const int exit_code = feeds.start(limit) ? 0 : 1;
     const std::size_t several = feeds.all().size();
     const auto wait = several == 1 ? signals_are_looked_for_every : wait_at_one_of_several;
+    const format how = json_ ? format::json : format::raw;
     std::size_t left = count_;
     std::vector<std::uint64_t> dropped_of(several);
     std::size_t turn = 0;
@@ -80,7 +81,7 @@ int monitoring::run() const {
         std::uint64_t& dropped = dropped_of[turn];
         std::string lines;
         for (auto c = feed.next(wait); c; c = feed.try_next()) {
-            if (!c->queue_was_full) lines += report_monitored(*c, json_);  // drops are reported below
+            if (!c->queue_was_full) lines += report_monitored(*c, how);  // drops are reported below
             if (c->is_command() && count_ != 0 && --left == 0) break;
             if (lines.size() > most_at_once) break;
         }

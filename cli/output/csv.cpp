@@ -1,7 +1,8 @@
 #include "cli/output/csv.hpp"
 
-#include <utility>
-#include <vector>
+#include <span>
+
+#include <valkeyxx/print.hpp>
 
 #include "cli/output/text.hpp"
 
@@ -20,39 +21,33 @@ std::string field_of(const reply_view& value) {
         case value_kind::big_number:
             return std::string{value.text()};
         case value_kind::error:
-            return "ERROR," + quoted_text(value.text());
+            return "ERROR," + csv_field(value.text());
         default:
-            return quoted_text(value.text());
+            return csv_field(value.text());
     }
 }
 
 }  // namespace
 
-// Uses an explicit stack instead of recursion, since replies may be nested as deep as the limit of the decoder.
-std::string to_csv(reply_view reply) {
-    if (!reply.is_aggregate()) return field_of(reply);
-    struct level {
-        reply_view::iterator next;
-        reply_view::iterator end;
-        bool first = true;
-    };
-    std::vector<level> open{{reply.begin(), reply.end()}};
-    std::string out;
-    while (!open.empty()) {
-        level& top = open.back();
-        if (top.next == top.end) {
-            open.pop_back();
-            continue;
-        }
-        if (!std::exchange(top.first, false)) out += ',';
-        const reply_view child = *top.next++;
-        if (child.is_aggregate()) {
-            open.push_back({child.begin(), child.end()});
-        } else {
-            out += field_of(child);
+std::string csv_field(std::string_view text) {
+    std::string field = "\"";
+    for (const char c : prints_to_terminal() ? to_line(text) : std::string{text}) field.append(c == '"' ? 2 : 1, c);
+    return field + '"';
+}
+
+std::string to_csv(reply_view reply, std::string_view first) {
+    std::string record = first.empty() ? "" : csv_field(first) + ",";
+    // The nodes of a reply are stored in the order of their fields.
+    for (const resp::node& node : std::span{reply.node(), reply.node()->span}) {
+        const reply_view part{reply.bytes(), &node};
+        if (!part.is_aggregate()) {
+            record += field_of(part) + ",";
+        } else if (part.empty() && &node != reply.node()) {
+            record += ",";
         }
     }
-    return out;
+    if (!record.empty()) record.pop_back();
+    return record + "\r\n";
 }
 
 }  // namespace valkeyxx::cli

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "cli/output/csv.hpp"
 #include "cli/output/date.hpp"
 #include "cli/output/text.hpp"
 
@@ -30,6 +31,13 @@ std::string line_of(const monitored_command& c) {
     std::string line = c.node.text() + " " + date_of(c.time) + " [" + std::to_string(c.database) + " " + c.client + "]";
     for (const std::string& word : c.words) line += " " + quoted_text(word);
     return line + "\n";
+}
+
+std::string csv_of(const monitored_command& c) {
+    std::string record =
+        csv_field(c.node.text()) + "," + date_of(c.time) + "," + std::to_string(c.database) + "," + csv_field(c.client);
+    for (const std::string& word : c.words) record += "," + csv_field(word);
+    return record + "\r\n";
 }
 
 std::string sentence_of(const monitored_command& c) {
@@ -65,9 +73,9 @@ std::string sentence_of(const message& m) {
     }
 }
 
-std::string report_monitored(const monitored_command& c, bool as_json) {
-    if (as_json) return json_of(c);
-    if (c.is_command()) return line_of(c);
+std::string report_monitored(const monitored_command& c, format how) {
+    if (how == format::json) return json_of(c);
+    if (c.is_command()) return how == format::csv ? csv_of(c) : line_of(c);
     if (c.what != monitor_event::started) complain(sentence_of(c));
     return {};
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <stdexcept>
 #include <system_error>
 
 #include <valkeyxx/cancel.hpp>
@@ -21,25 +22,38 @@ namespace valkeyxx::cli {
 
 namespace {
 
-struct report {
+struct command_name {
     std::string_view command;
     std::string_view subcommand;  // empty: any subcommand
 };
 
-constexpr std::array reports{
-    report{"INFO", ""},          report{"LOLWUT", ""},
-    report{"CLUSTER", "INFO"},   report{"CLUSTER", "NODES"},
-    report{"CLIENT", "INFO"},    report{"CLIENT", "LIST"},
-    report{"MEMORY", "DOCTOR"},  report{"MEMORY", "MALLOC-STATS"},
-    report{"LATENCY", "DOCTOR"}, report{"LATENCY", "GRAPH"},
-    report{"DEBUG", "HTSTATS"},  report{"DEBUG", "HTSTATS-KEY"},
-};
+constexpr auto reports = std::to_array<command_name>({{"INFO", ""},
+                                                      {"LOLWUT", ""},
+                                                      {"CLUSTER", "INFO"},
+                                                      {"CLUSTER", "NODES"},
+                                                      {"CLIENT", "INFO"},
+                                                      {"CLIENT", "LIST"},
+                                                      {"MEMORY", "DOCTOR"},
+                                                      {"MEMORY", "MALLOC-STATS"},
+                                                      {"LATENCY", "DOCTOR"},
+                                                      {"LATENCY", "GRAPH"},
+                                                      {"DEBUG", "HTSTATS"},
+                                                      {"DEBUG", "HTSTATS-KEY"}});
 
-bool is_report(std::span<const std::string_view> words) {
-    return std::any_of(reports.begin(), reports.end(), [words](const report& r) {
+constexpr auto lists_of_keys = std::to_array<command_name>({{"KEYS", ""}, {"SCAN", ""}, {"CLUSTER", "GETKEYSINSLOT"}});
+
+bool is_one_of(std::span<const command_name> names, std::span<const std::string_view> words) {
+    return std::ranges::any_of(names, [words](const command_name& r) {
         return same_word(words[0], r.command) &&
                (r.subcommand.empty() || (words.size() > 1 && same_word(words[1], r.subcommand)));
     });
+}
+
+void refuse_line_ends(reply_view reply, std::span<const std::string_view> words) {
+    for (const reply_view key : same_word(words[0], "SCAN") && reply.size() == 2 ? reply[1] : reply) {
+        if (!has_line_end(key.text())) continue;
+        throw std::invalid_argument{"the key " + quoted_text(key.text()) + " does not fit on one line: use --json"};
+    }
 }
 
 // Keeps line ends and tabs, but nothing else that controls a terminal.
@@ -57,14 +71,16 @@ std::string escaped_lines(std::string_view text) {
 }  // namespace
 
 format default_format() {
-    return ::isatty(STDOUT_FILENO) != 0 ? format::terminal : format::raw;
+    return prints_to_terminal() ? format::terminal : format::raw;
 }
 
 std::string shown(reply_view reply, std::span<const std::string_view> words, format how, std::string_view delimiter) {
     if (how == format::json) return to_json(reply) + "\n";
-    if (how == format::csv) return to_csv(reply) + "\n";
+    if (how == format::csv) return to_csv(reply);
+    if (how == format::raw && is_one_of(lists_of_keys, words)) refuse_line_ends(reply, words);
     // Reports have a line end of their own.
-    if (is_report(words)) return how == format::terminal ? escaped_lines(to_raw_text(reply)) : to_raw_text(reply);
+    if (is_one_of(reports, words))
+        return how == format::terminal ? escaped_lines(to_raw_text(reply)) : to_raw_text(reply);
     return how == format::terminal ? to_cli_text(reply) + "\n" : to_raw_text(reply).append(delimiter);
 }
 
@@ -79,7 +95,9 @@ std::string shown(std::span<const node_result<value>> replies, std::span<const s
         return (all.empty() ? "{" : all) + "}\n";
     }
     for (const auto& [node, reply] : replies) {
-        if (reply) all += to_line(node.text()) + "\n" + shown(*reply, words, how);
+        if (!reply) continue;
+        all +=
+            how == format::csv ? to_csv(*reply, node.text()) : to_line(node.text()) + "\n" + shown(*reply, words, how);
     }
     return all;
 }

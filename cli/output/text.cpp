@@ -40,9 +40,13 @@ void complain(std::string_view sentence) {
     write_error("valkeyxx: " + to_line(sentence) + "\n");
 }
 
+bool prints_to_terminal() {
+    static const bool is_terminal = ::isatty(STDOUT_FILENO) != 0;
+    return is_terminal;
+}
+
 std::string result_text(std::string_view data) {
-    static const bool on_terminal = ::isatty(STDOUT_FILENO) != 0;
-    if (!on_terminal || (!data.starts_with('"') && to_line(data) == data)) return std::string{data};
+    if (!prints_to_terminal() || (!data.starts_with('"') && to_line(data) == data)) return std::string{data};
     return quoted_text(data);
 }
 
@@ -50,10 +54,17 @@ std::string quoted_text(std::string_view data) {
     return printed(data, [](reply_view r) { return to_cli_text(r); });
 }
 
+// Those of Unicode and of Python's splitlines(), and the zero byte, at which xargs and programs in C cut a name.
+bool has_line_end(std::string_view text) {
+    using namespace std::string_view_literals;
+    const auto has = [text](std::string_view end) { return text.find(end) != std::string_view::npos; };
+    return text.find_first_of("\n\r\v\f\x1c\x1d\x1e\0"sv) != std::string_view::npos || has("\xc2\x85") ||
+           has("\xe2\x80\xa8") || has("\xe2\x80\xa9");
+}
+
 std::string name_text(std::string_view name) {
-    static const bool is_read_by_user = ::isatty(STDOUT_FILENO) != 0;
     const bool is_word = !name.empty() && name.find_first_of(" \"'") == std::string_view::npos;
-    return is_read_by_user && !is_word ? quoted_text(name) : result_text(name);
+    return (prints_to_terminal() && !is_word) || has_line_end(name) ? quoted_text(name) : result_text(name);
 }
 
 std::string shell_word(std::string_view word) {

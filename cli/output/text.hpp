@@ -14,6 +14,8 @@ void write_error(std::string_view text);
 /// Writes a sentence to stderr, after the program's name. It stays on one line, whatever it quotes.
 void complain(std::string_view sentence);
 
+bool prints_to_terminal();
+
 /// Data for a result that is not JSON: its bytes. On a terminal it is quoted like in valkey-cli if it contains
 /// characters that would control the terminal.
 std::string result_text(std::string_view data);
@@ -21,8 +23,11 @@ std::string result_text(std::string_view data);
 /// In quotes, escaped like in valkey-cli.
 std::string quoted_text(std::string_view data);
 
-/// The name of a key, for a result that is not JSON: its bytes. On a terminal it is quoted unless the prompt would
-/// read it as this one word.
+/// Whether some reader of lines would end a line or a name within this text.
+bool has_line_end(std::string_view text);
+
+/// The name of a key on one line of a result that is not JSON: its bytes, or quoted if it has a line end. On a terminal
+/// it is quoted unless the prompt would read it as this one word.
 std::string name_text(std::string_view name);
 
 /// One word for a shell. Control characters are shown as escapes, which the shell does not read.

@@ -119,6 +119,7 @@ int pubsub::listen() const {
     const auto ready = feed.ready(limit.left());
     const bool refused = !ready && ready.error() == errc::server_error;  // at least one subscription
     if (!ready && (!refused || ready.error().which() == errc::authentication_failed)) throw exception{ready.error()};
+    const auto text_of = keyspace_.parsed() ? name_text : result_text;  // notifications name keys
     int exit_code = 0;
     std::size_t left = count_;
     do {
@@ -128,7 +129,7 @@ int pubsub::listen() const {
             if (json_) {
                 lines += json_of(*m);
             } else if (m->is_message()) {
-                lines += result_text(m->channel) + " " + result_text(m->payload) + "\n";
+                lines += text_of(m->channel) + " " + text_of(m->payload) + "\n";
             } else {
                 complain(sentence_of(*m));
             }

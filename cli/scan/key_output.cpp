@@ -21,6 +21,8 @@ void key_output::add(const std::vector<std::string>& keys) {
         if (kind_ == kind::count) continue;
         if (kind_ == kind::count_by_prefix) {
             ++prefixes_[prefix_of(key)];
+        } else if (!json_ && !prints_to_terminal() && has_line_end(key)) {
+            ++left_out_;
         } else {
             lines += (json_ ? json_text(key) : name_text(key)) + "\n";
         }
@@ -42,8 +44,14 @@ std::vector<std::pair<std::string, std::uint64_t>> key_output::by_size() const {
     return all;
 }
 
-void key_output::end() const {
-    if (kind_ == kind::keys) return;
+bool key_output::end() const {
+    if (kind_ != kind::keys) write_result(counts());
+    if (left_out_ == 0) return true;
+    complain("keys with a line end or a zero byte are left out: " + std::to_string(left_out_) + "; --json prints them");
+    return false;
+}
+
+std::string key_output::counts() const {
     const std::string total = std::to_string(count_);
     std::string out;
     if (json_) {
@@ -51,13 +59,9 @@ void key_output::end() const {
             out += (out.empty() ? "" : ",") + json_text(prefix) + ":" + std::to_string(keys);
         }
         out = kind_ == kind::count ? "" : ",\"by_prefix\":{" + out + "}";
-        write_result("{\"keys\":" + total + out + "}\n");
-        return;
+        return "{\"keys\":" + total + out + "}\n";
     }
-    if (kind_ == kind::count) {
-        write_result(total + "\n");
-        return;
-    }
+    if (kind_ == kind::count) return total + "\n";
     const auto line = [&](std::uint64_t keys, const std::string& name) {
         const std::string number = std::to_string(keys);
         const std::size_t width = std::max(total.size(), number.size());
@@ -66,7 +70,7 @@ void key_output::end() const {
     for (const auto& [prefix, keys] : by_size()) {
         out += line(keys, prefix.empty() ? "(none)" : name_text(prefix + separator_));
     }
-    write_result(out + line(count_, "in all"));
+    return out + line(count_, "in all");
 }
 
 }  // namespace valkeyxx::cli

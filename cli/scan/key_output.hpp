@@ -21,15 +21,17 @@ class key_output {
     key_output(kind what, std::string separator, bool json, bool repeated)
         : kind_{what}, separator_{std::move(separator)}, json_{json}, repeated_{repeated} {}
 
-    /// Writes the keys to stdout, unless only counts are wanted. Throws std::system_error.
+    /// Writes the keys to stdout, unless only counts are wanted. Leaves out a key that a program would read as two
+    /// lines. Throws std::system_error.
     void add(const std::vector<std::string>& keys);
     /// The scan has started at its first key for the nth time. If keys are repeated, the counts begin again.
     void started(std::size_t n);
-    /// Writes the counts.
-    void end() const;
+    /// Writes the counts. Returns false, and says why, if keys were left out.
+    [[nodiscard]] bool end() const;
     [[nodiscard]] std::uint64_t count() const noexcept { return count_; }
 
   private:
+    [[nodiscard]] std::string counts() const;
     [[nodiscard]] std::string prefix_of(const std::string& key) const;
     [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> by_size() const;
 
@@ -40,6 +42,7 @@ class key_output {
     std::size_t starts_ = 0;
     recent_keys known_{};
     std::uint64_t count_ = 0;
+    std::uint64_t left_out_ = 0;
     std::map<std::string, std::uint64_t> prefixes_;
 };
 

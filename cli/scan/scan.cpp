@@ -34,7 +34,7 @@ std::string check_count(const std::string& text) {
 scan::scan(CLI::App& program) : app_{*program.add_subcommand("scan", "Print the names of all keys, or count them")} {
     app_.footer(
         "A key that exists during the whole scan is found at least once, even if slots move or nodes fail. Prints one "
-        "key per line. If the scan ends early, stderr shows how to continue it.\n"
+        "key per line; a key with a line end needs --json. If the scan ends early, stderr shows how to continue it.\n"
         "Example: valkeyxx scan --url valkey://127.0.0.1:7000 --match 'user:*' --count-by-prefix");
     connection_.add_cluster(app_, "Time limit for each step, such as 250ms or 5s (default: 5s)");
     const CLI::Validator positive{check_count, "", "positive"};
@@ -95,8 +95,7 @@ int scan::run(client& nodes, bool one_server) const {
             failure = page.error();
         } else if (!*page) {
             progress.clear();
-            output.end();
-            return 0;
+            return output.end() ? 0 : 1;
         } else {
             if (!(*page)->empty()) {
                 progress.clear();
@@ -110,7 +109,7 @@ int scan::run(client& nodes, bool one_server) const {
         }
     }
     progress.clear();
-    if (kind != key_output::kind::keys) output.end();
+    static_cast<void>(output.end());  // the exit code is 1 anyway
     if (failure) complain(failure->message());
     complain("the scan ended early; continue it with --cursor " + keys.cursor());
     return 1;

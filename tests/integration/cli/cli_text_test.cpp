@@ -51,11 +51,42 @@ constexpr auto quoted = R"("\x1b]0;owned\a\nuser:1\xc2\x9b\xe2\x80\xae")";
 TEST(cli_text, keys_are_quoted_on_a_terminal_as_valkey_cli_does) {
     const auto shown = cli({"scan", "--url", url()}, stdout_is::terminal);
     EXPECT_EQ(sorted_lines(shown.out), quoted + "\ncaf\xc3\xa9\n"s);
-    EXPECT_EQ(cli({"scan", "--url", url(), "--match", "*own*"}).out, world<servers>().hostile + "\n") << "for programs";
     EXPECT_EQ(cli({"scan", "--url", url(), "--match", "*own*", "--json"}).out,
               "\"\\u001b]0;owned\\u0007\\nuser:1\\u009b\\u202e\"\n");
     const auto counts = cli({"scan", "--url", url(), "--count-by-prefix", "user"}, stdout_is::terminal);
     EXPECT_EQ(counts.out.find('\x1b'), std::string::npos) << counts;
+}
+
+TEST(cli_text, no_key_is_printed_as_two) {
+    const auto run = [](arguments words) {
+        words.insert(words.begin(), {"--url", url(), "-n", "1"});
+        return cli(words);
+    };
+    auto admin = world<servers>().single.admin();
+    admin({"SELECT", "1"});
+    const std::string whole = "tmp \t\"\\\xc3\x85\xff";
+    admin({"SET", whole, "1"});
+    for (const std::string& end : {"\n"s, "\r"s, "\v"s, "\f"s, "\x1e"s, "\0"s, "\xc2\x85"s, "\xe2\x80\xa8"s}) {
+        admin({"SET", "tmp" + end + "user:1", "1"});
+        auto expected = failure("keys with a line end or a zero byte are left out: 1; --json prints them");
+        expected.out = whole + "\n";
+        EXPECT_EQ(run({"scan"}), expected);
+        const std::string counts = run({"scan", "--count-by-prefix"}).out;
+        EXPECT_NE(counts.find("1  \"tmp\\"), std::string::npos) << counts;
+        expect_failure(run({"keys", "*"}), "the key \"tmp\\", "--help)");
+        expect_failure(run({"SCAN", "0"}), "the key \"tmp\\", "--help)");
+        admin({"DEL", "tmp" + end + "user:1"});
+    }
+    EXPECT_EQ(run({"KEYS", "*"}), success(whole + "\n"));
+}
+
+TEST(cli_text, csv_has_the_stored_bytes_except_on_a_terminal) {
+    const std::string& hostile = world<servers>().hostile;
+    EXPECT_EQ(cli({"--url", url(), "--csv", "KEYS", "*own*"}), success('"' + hostile + "\"\r\n"));
+    EXPECT_EQ(cli({"--url", url(), "--csv", "--all-nodes", "ECHO", "a\\\"b"}).out,
+              '"' + world<servers>().single.address() + "\",\"a\\\"\"b\"\r\n");
+    const auto shown = cli({"--url", url(), "--csv", "GET", hostile}, stdout_is::terminal);
+    EXPECT_TRUE(shown.out.starts_with(quoted)) << shown;
 }
 
 TEST(cli_text, errors_are_one_line) {

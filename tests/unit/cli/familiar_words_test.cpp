@@ -1,4 +1,4 @@
-// Command lines as for valkey-cli, and replies as its --csv has them.
+// Command lines as for valkey-cli, and replies as --csv has them.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -145,18 +145,21 @@ TEST_F(familiar_words, tell_commands_from_subcommands_of_the_same_name) {
     EXPECT_EQ(read({"-p", "1", "sentinel", "masters"}), (words{"exec", "-p", "1", "sentinel", "masters"}));
 }
 
-std::string csv(const std::string& wire) {
+std::string csv(const std::string& wire, const std::string& first = "") {
     resp::decoder d;
     EXPECT_EQ(d.parse(wire), resp::decoder::status::ready) << wire;
-    return cli::to_csv(d.reply());
+    return cli::to_csv(d.reply(), first);
 }
 
-TEST(csv, is_what_valkey_cli_prints) {
-    EXPECT_EQ(csv("+OK\r\n"), R"("OK")");
-    EXPECT_EQ(csv(":3\r\n"), "3");
-    EXPECT_EQ(csv("$-1\r\n"), "NULL");
-    EXPECT_EQ(csv("-ERR no\r\n"), R"(ERROR,"ERR no")");
-    EXPECT_EQ(csv("*4\r\n$1\r\n\"\r\n*2\r\n:1\r\n:2\r\n*0\r\n$0\r\n\r\n"), R"("\"",1,2,,"")");
+TEST(csv, has_a_record_with_the_elements_of_all_levels) {
+    EXPECT_EQ(csv("+OK\r\n"), "\"OK\"\r\n");
+    EXPECT_EQ(csv(":3\r\n"), "3\r\n");
+    EXPECT_EQ(csv("$-1\r\n"), "NULL\r\n");
+    EXPECT_EQ(csv("-ERR \"no\"\r\n"), "ERROR,\"ERR \"\"no\"\"\"\r\n");
+    EXPECT_EQ(csv("*4\r\n$1\r\n\"\r\n*2\r\n:1\r\n:2\r\n*0\r\n$0\r\n\r\n"), "\"\"\"\",1,2,,\"\"\r\n");
+    EXPECT_EQ(csv("*0\r\n"), "\r\n");
+    EXPECT_EQ(csv("*0\r\n", "h:1"), "\"h:1\"\r\n");
+    EXPECT_EQ(csv("%1\r\n+a\r\n#t\r\n", "h:1"), "\"h:1\",\"a\",true\r\n");
 }
 
 }  // namespace
