@@ -1,14 +1,18 @@
 // The options of bench.
 #include "cli/bench/bench.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <optional>
+#include <random>
+#include <span>
 #include <utility>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "base/hex.hpp"
 #include "cli/bench/bench_measure.hpp"
 #include "cli/bench/bench_plot.hpp"
 #include "cli/bench/plot_file.hpp"
@@ -23,23 +27,17 @@ constexpr std::array<std::string_view, 3> modes{"sync", "pipeline", "async"};
 constexpr std::array<std::string_view, 4> command_names{"get", "set", "incr", "mix"};
 
 // The index of a word in a list, which is the value of its enumerator.
-template <std::size_t N>
-std::optional<std::size_t> place_of(const std::string& word, const std::array<std::string_view, N>& list) {
-    for (std::size_t i = 0; i < N; ++i) {
-        if (list[i] == word) return i;
-    }
-    return std::nullopt;
+std::size_t index_in(std::span<const std::string_view> list, std::string_view word) {
+    return static_cast<std::size_t>(std::ranges::find(list, word) - list.begin());
 }
 
-template <std::size_t N>
-CLI::Validator one_of(const std::array<std::string_view, N>& list) {
-    return CLI::Validator{[&list](const std::string& word) {
-                              if (place_of(word, list)) return std::string{};
-                              std::string names;
-                              for (const auto name : list) names.append(names.empty() ? "" : ", ").append(name);
-                              return "\"" + word + "\" is not one of " + names;
-                          },
-                          "", "word"};
+CLI::Validator one_of(std::span<const std::string_view> list) {
+    const auto check = [list](const std::string& word) {
+        std::string names;
+        for (const auto name : list) names.append(names.empty() ? "" : ", ").append(name);
+        return index_in(list, word) < list.size() ? "" : "\"" + word + "\" is not one of " + names;
+    };
+    return CLI::Validator{check, "", "word"};
 }
 
 // A number above 0 and at most a billion.
@@ -58,9 +56,8 @@ std::string check_positive(const std::string& text) {
 bench::bench(CLI::App& program)
     : app_{*program.add_subcommand("bench", "Run a load on the servers and measure throughput, latency and errors")} {
     app_.footer(
-        "Each value is derived from its key, so the replies to GET are checked. INCR uses the counters PREFIXcounter:0 "
-        "and so on, and continues from their current values. The keys are not deleted afterwards. The exit code is 0 "
-        "only if no operation failed.\n"
+        "Each value is derived from its key, so the replies to GET are checked. Each run uses new keys and removes "
+        "them at its end, unless --prefix is given. The exit code is 0 only if nothing failed.\n"
         "Example: valkeyxx bench --url valkey://127.0.0.1:7000 --mode async --command get --seconds 5");
     connection_.add_cluster(app_, "Time limit for each operation, such as 250ms or 5s (default: 5s)");
     connection_.add_reads(app_);
@@ -89,11 +86,13 @@ void bench::add_load_options() {
     app_.add_option("--depth", plan_.depth, "Commands in flight for each client in mode async")
         ->type_name("N")
         ->capture_default_str()
-        ->check(CLI::Range{1, 10'000});
+        ->check(CLI::Range{1, 10'000})
+        ->needs("--mode");
     app_.add_option("--pipeline", plan_.pipeline, "Commands per pipeline in mode pipeline")
         ->type_name("N")
         ->capture_default_str()
-        ->check(CLI::Range{1, 100'000});
+        ->check(CLI::Range{1, 100'000})
+        ->needs("--mode");
     app_.add_option("--rate", rate_, "Operations per second; latency is then measured from the scheduled start")
         ->type_name("OPS")
         ->check(CLI::Validator{check_positive, "", "number"});
@@ -120,16 +119,21 @@ void bench::add_amount_options() {
         ->type_name("BYTES")
         ->capture_default_str()
         ->check(CLI::Range{std::size_t{1}, std::size_t{512} << 20U});
-    app_.add_option("--prefix", plan_.prefix, "Prefix of all keys")->type_name("TEXT")->capture_default_str();
+    app_.add_option("--prefix", plan_.prefix,
+                    "Use the keys PREFIXkey:N and PREFIXcounter:N, even if they exist, and keep them")
+        ->type_name("PREFIX");
 }
 
 bench_plan bench::plan() const {
     auto plan = plan_;
-    plan.mode = static_cast<bench_mode>(*place_of(mode_, modes));
-    plan.command = static_cast<bench_command>(*place_of(command_, command_names));
+    plan.mode = static_cast<bench_mode>(index_in(modes, mode_));
+    plan.command = static_cast<bench_command>(index_in(command_names, command_));
     plan.time =
         std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>{*parse_positive(seconds_)});
     plan.rate = rate_.empty() ? 0 : *parse_positive(rate_);
+    plan.keeps_keys = app_.count("--prefix") > 0;
+    std::random_device random;
+    if (!plan.keeps_keys) plan.prefix = "bench:" + base::hex_of_all(std::array{random(), random()}) + ":";
     plan.by_shard = verbose_;
     plan.over_time = app_.count("--plot") > 0;
     return plan;
@@ -145,7 +149,7 @@ int bench::run() const {
     const auto report = measure(plan, std::move(settings));
     write_result(json_ ? to_json(plan, report) : to_text(plan, report));
     if (plot) plot->write(to_svg(title_of(plan), report));
-    return report.tally.errors == 0 && report.prepared ? 0 : 1;
+    return report.tally.errors == 0 && report.prepared && !report.left_keys ? 0 : 1;
 }
 
 }  // namespace valkeyxx::cli

@@ -69,7 +69,7 @@ class flight {
   private:
     void start(bench_clock::time_point due) noexcept {
         ++under_way_;
-        const auto operation = dice_.next();
+        const auto operation = run_.written.note(dice_.next());
         const auto key = workload_.key(operation);
         switch (operation.what) {
             case kind::get:

@@ -12,6 +12,7 @@
 #include <valkeyxx/target.hpp>
 
 #include "cli/bench/bench_tally.hpp"
+#include "cli/bench/written_keys.hpp"
 #include "cli/connection/connect.hpp"
 
 namespace valkeyxx::cli {
@@ -19,6 +20,7 @@ namespace valkeyxx::cli {
 /// What all threads of one measurement share.
 struct bench_run {
     const bench_plan& plan;
+    written_keys& written;
     bench_schedule schedule;
     bench_gaps gaps;
     bench_timeline* timeline;  ///< null unless the plan asks for it

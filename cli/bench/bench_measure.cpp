@@ -1,13 +1,16 @@
-// The measurement, and the preparations before it, which are not measured.
+// The measurement, and the work before and after it, which is not measured.
 #include "cli/bench/bench_measure.hpp"
 
 #include <sys/resource.h>
 
 #include <algorithm>
 #include <exception>
+#include <set>
 #include <thread>
 
+#include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/slot.hpp>
 
 #include "cli/bench/bench_driver.hpp"
 #include "cli/bench/failover_log.hpp"
@@ -20,6 +23,8 @@ namespace valkeyxx::cli {
 
 namespace {
 
+constexpr std::size_t keys_at_once = 1000;
+
 // User and system time of the whole program.
 std::chrono::nanoseconds cpu_time() {
     rusage usage{};
@@ -30,25 +35,31 @@ std::chrono::nanoseconds cpu_time() {
     return of(usage.ru_utime) + of(usage.ru_stime);
 }
 
+// Of the numbers that a report shows.
 stats difference(const stats& after, const stats& before) {
-    return {.commands = after.commands - before.commands,
-            .moved = after.moved - before.moved,
+    return {.moved = after.moved - before.moved,
             .ask = after.ask - before.ask,
-            .retries = after.retries - before.retries,
-            .refreshes = after.refreshes - before.refreshes,
-            .connects = after.connects - before.connects,
-            .disconnects = after.disconnects - before.disconnects};
+            .refreshes = after.refreshes - before.refreshes};
 }
 
 class measurement {
   public:
     measurement(const bench_plan& plan, config settings)
-        : plan_{plan}, reads_{settings.reads}, driver_{make_driver(std::move(settings))} {}
+        : plan_{plan},
+          reads_{settings.reads},
+          patience_{std::max(settings.command_timeout, config{}.command_timeout)},
+          driver_{make_driver(std::move(settings))} {}
 
     bench_report run() {
         connect();
-        report_.prepared = fill();
-        if (!stopped()) load();
+        try {
+            report_.prepared = fill();
+            if (!stopped()) load();
+        } catch (...) {
+            remove_keys();
+            throw;
+        }
+        remove_keys();
         return std::move(report_);
     }
 
@@ -77,7 +88,6 @@ class measurement {
     // Sets the values for GET. Returns false if some of them could not be set.
     bool fill() {
         if (plan_.command != bench_command::get && plan_.command != bench_command::mix) return true;
-        constexpr std::uint64_t keys_at_once = 1000;
         constexpr std::size_t bytes_at_once = 4U << 20U;
         bench_workload workload{plan_};
         std::uint64_t number = 0;
@@ -85,7 +95,7 @@ class measurement {
             pipeline batch;
             for (std::size_t bytes = 0; number < plan_.keys && batch.size() < keys_at_once && bytes < bytes_at_once;
                  ++number, bytes += plan_.size) {
-                const auto key = workload.key({bench_operation::kind::set, number});
+                const auto key = workload.key(written_.note({bench_operation::kind::set, number}));
                 batch.add(commands::set(key, workload.value(key)).repeatable());
             }
             const auto done = driver_->execute(batch);
@@ -102,7 +112,8 @@ class measurement {
     void load() {
         const auto map = plan_.by_shard ? driver_->topology() : nullptr;
         bench_timeline timeline{plan_};
-        bench_run run{plan_, bench_schedule{plan_}, bench_gaps{map.get()}, plan_.over_time ? &timeline : nullptr};
+        bench_run run{plan_, written_, bench_schedule{plan_}, bench_gaps{map.get()},
+                      plan_.over_time ? &timeline : nullptr};
         bench_clock::time_point start;
         std::chrono::nanoseconds cpu_before{};
         stats before{};
@@ -151,6 +162,36 @@ class measurement {
         }
     }
 
+    // A shard that has failed is not asked again: each batch would wait for it.
+    void remove_keys() {
+        const auto map = driver_->topology();
+        std::set<const shard_info*> failed;
+        std::vector<const shard_info*> owners;  // of the keys in the batch
+        pipeline batch;
+        batch.confirmed_by(0);
+        const auto send = [&] {
+            const auto done = driver_->execute(batch);
+            for (std::size_t i = 0; i < owners.size(); ++i) {
+                if (!done.failed(i) || !failed.insert(owners[i]).second) continue;
+                complain("keys that match '" + plan_.prefix + "*' may be left: " + done.failure(i).message());
+            }
+            batch.clear();
+            owners.clear();
+            signals_.wait(bench_clock::now());  // a second signal ends the program
+        };
+        bench_workload workload{plan_};
+        written_.for_each([&](const bench_operation& one) {
+            const auto key = workload.key(one);
+            const shard_info* const owner = map->shard_of(key_slot(key));
+            if (failed.contains(owner)) return;
+            batch.add(commands::del(key).repeatable().within(patience_));
+            owners.push_back(owner);
+            if (owners.size() == keys_at_once) send();
+        });
+        if (!owners.empty()) send();
+        report_.left_keys = !failed.empty();
+    }
+
     // With a low rate, the last operation ends long before the measurement does.
     void await_end(bench_schedule& schedule) {
         while (plan_.requests == 0 && bench_clock::now() < schedule.end()) {
@@ -166,6 +207,8 @@ class measurement {
 
     const bench_plan& plan_;
     const read_from reads_;
+    const std::chrono::milliseconds patience_;  // for removing keys: a short deadline is meant for the load
+    written_keys written_{plan_};
     bool stopped_ = false;
     bench_report report_{};
     std::shared_ptr<reconnect_counter> reconnects_ = std::make_shared<reconnect_counter>();

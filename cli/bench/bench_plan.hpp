@@ -24,7 +24,8 @@ struct bench_plan {
     std::chrono::nanoseconds time = std::chrono::seconds{10};
     std::uint64_t requests = 0;  ///< if it is not 0: run this many, however long it takes
     double rate = 0;             ///< operations per second; 0: as many as possible
-    std::string prefix = "bench:";
+    std::string prefix;
+    bool keeps_keys = false;
     int confirmed_by = 0;    ///< so many replicas must have each write
     bool by_shard = false;   ///< also record the gaps of each shard
     bool over_time = false;  ///< also record the outcomes over time

@@ -113,8 +113,8 @@ std::string to_text(const bench_plan& plan, const bench_report& r) {
     write_row(out, "redirects", r.work.moved, " MOVED, ", r.work.ask, " ASK");
     write_row(out, "topology", r.work.refreshes, " refreshes, ", r.reconnects, " reconnects");
     if (plan.command == bench_command::incr || plan.command == bench_command::mix) {
-        write_row(out, "INCR", r.tally.incr_acknowledged, " acknowledged, in ", plan.prefix, "counter:0 to ",
-                  plan.keys - 1);
+        const std::string counters = ", in " + plan.prefix + "counter:0 to " + std::to_string(plan.keys - 1);
+        write_row(out, "INCR", r.tally.incr_acknowledged, " acknowledged", plan.keeps_keys ? counters : "");
     }
     write_row(out, "errors", r.tally.errors, ", of which ", r.tally.may_have_run, " may have run");
     for (const auto& [kind, failures] : r.tally.by_kind) {

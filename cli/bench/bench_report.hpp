@@ -25,6 +25,7 @@ struct bench_report {
     std::uint64_t reconnects = 0;
     std::uint64_t missed = 0;             ///< operations that were scheduled and not started
     bool prepared = true;                 ///< false: not all values for GET could be set
+    bool left_keys = false;               ///< although the plan does not keep them
     std::vector<bench_period> periods{};  ///< these two only with bench_plan::over_time
     std::vector<bench_failover> failovers{};
 };

@@ -39,7 +39,7 @@ class worker {
 
   private:
     bench_clock::time_point run_one(const bench_schedule::turn& turn) {
-        const auto operation = dice_.next();
+        const auto operation = run_.written.note(dice_.next());
         const auto key = workload_.key(operation);
         switch (operation.what) {
             case kind::get:
@@ -71,7 +71,7 @@ class worker {
         batch_.clear();
         operations_.clear();
         for (std::uint64_t i = 0; i < turn.count; ++i) {
-            operations_.push_back(dice_.next());
+            operations_.push_back(run_.written.note(dice_.next()));
             add(operations_.back());
         }
         const auto from = start_of(turn);
@@ -171,7 +171,7 @@ class thread_driver final : public bench_driver {
 }  // namespace
 
 any_client reached(const config& settings) {
-    any_client all{settings};
+    any_client all{settings, redirects::refused};
     all.with([](client& nodes) { static_cast<void>(nodes.execute_each(raw("PING"), on_all_primaries())); });
     return all;
 }

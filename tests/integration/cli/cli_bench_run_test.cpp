@@ -50,6 +50,20 @@ TEST(cli_bench_run, ends_at_a_signal_and_reports_what_there_is) {
     }
 }
 
+TEST(cli_bench_run, removes_its_keys_after_a_signal) {
+    const auto keys = [] {
+        std::string all;
+        for (const int shard : {0, 1, 2}) all += bench_cluster().primary(shard).admin()({"KEYS", "bench:*"});
+        return all;
+    };
+    for (const std::string count : {"100", "100000000"}) {  // the second run is still setting its values
+        running_bench bench({"--keys", count, "--seconds", "600", "--json"});
+        poll_until("bench to write", [&] { return !keys().empty(); });
+        bench.end(SIGINT);
+        EXPECT_EQ(keys(), "");
+    }
+}
+
 TEST(cli_bench_run, ends_at_a_signal_while_nothing_is_due) {
     for (const std::string mode : {"sync", "pipeline", "async"}) {
         const auto prefix = "idle:" + mode + ":";

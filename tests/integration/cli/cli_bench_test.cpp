@@ -66,6 +66,56 @@ TEST(cli_bench, reports_all_fields_in_every_mode_for_every_command) {
     }
 }
 
+TEST(cli_bench, leaves_the_data_as_it_was_without_a_prefix) {
+    valkey_server server;
+    server.wait();
+    server.admin()({"SET", "bench:key:0", "mine"});
+    std::set<std::string> prefixes;
+    for (const std::string mode : {"sync", "pipeline", "async"}) {
+        for (const arguments& load : {arguments{"mix", "1500"}, {"set", "100000000"}, {"incr", "33"}}) {
+            const auto run = cli({"bench", "--url", url_of(server.port()), "--mode", mode, "--command", load[0],
+                                  "--keys", load[1], "--requests", "500", "--json"});
+            EXPECT_EQ(run.exit_code, 0) << run;
+            prefixes.insert(parsed(run.out)["incr_keys"]["prefix"].get<std::string>());
+            EXPECT_EQ(server.admin()({"DBSIZE"}), "1") << mode << " " << load[0];
+        }
+    }
+    EXPECT_EQ(server.admin()({"GET", "bench:key:0"}), "mine");
+    EXPECT_EQ(prefixes.size(), 9U);
+}
+
+TEST(cli_bench, removes_its_keys_after_errors_and_names_those_that_it_cannot_remove) {
+    const auto keys_at = [](int shard) { return bench_cluster().primary(shard).admin()({"KEYS", "bench:*"}); };
+    const auto unconfirmed = bench({"--command", "set", "--requests", "4", "--confirmed-by", "2", "--deadline", "1s"});
+    EXPECT_EQ(unconfirmed.exit_code, 1);
+    EXPECT_EQ(unconfirmed.err.find("may be left"), std::string::npos) << unconfirmed;
+    EXPECT_EQ(keys_at(0) + keys_at(1) + keys_at(2), "");
+
+    auto admin = bench_cluster().primary(1).admin();
+    admin({"ACL", "SETUSER", "default", "-del"});
+    const auto refused = bench({"--command", "get", "--keys", "3000", "--requests", "1"});
+    admin({"ACL", "SETUSER", "default", "+del"});
+    EXPECT_EQ(refused.exit_code, 1);
+    EXPECT_TRUE(refused.err.starts_with("valkeyxx: keys that match '" + keys_at(1).substr(0, 23) + "*' may be left: "))
+        << refused;
+    EXPECT_EQ(std::ranges::count(refused.err, '\n'), 1);
+    EXPECT_EQ(keys_at(0) + keys_at(2), "");
+    admin({"FLUSHALL"});
+}
+
+TEST(cli_bench, writes_nothing_at_the_primary_of_a_named_replica) {
+    valkey_server primary;
+    valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(primary.port())}}};
+    primary.wait();
+    replica.wait();
+    for (const std::string mode : {"sync", "async"}) {
+        const auto run = cli({"bench", "--url", url_of(replica.port()), "--mode", mode, "--requests", "20", "--keys",
+                              "5", "--prefix", "p:", "--deadline", "300ms"});
+        EXPECT_EQ(run.exit_code, 1) << run;
+        EXPECT_EQ(primary.admin()({"DBSIZE"}), "0");
+    }
+}
+
 TEST(cli_bench, lets_replicas_confirm_writes_in_every_mode) {
     for (const std::string mode : {"sync", "pipeline", "async"}) {
         SCOPED_TRACE(mode);
@@ -195,7 +245,7 @@ TEST(cli_bench, counts_reconnects_of_the_measurement_only) {
         return resp::status("OK");
     }}};
     const auto run = cli({"bench", "--url", url_of(server.port()), "--command", "get", "--keys", "1", "--clients", "1",
-                          "--requests", "5", "--json"});
+                          "--requests", "5", "--prefix", "kept:", "--json"});
     EXPECT_EQ(run.exit_code, 0) << run;
     const auto all = server.requests();
     EXPECT_EQ(std::count_if(all.begin(), all.end(), [](const auto& r) { return is_command(r, "SET"); }), 2);
@@ -242,6 +292,7 @@ TEST(cli_bench, refuses_what_it_does_not_understand) {
         }
     }
     EXPECT_EQ(bench({"--seconds", "1", "--requests", "1"}), failure("--seconds excludes --requests" + hint));
+    EXPECT_EQ(bench({"--pipeline", "16"}), failure("--pipeline requires --mode" + hint));
     expect_failure(bench({"--nosuch"}), "", "--nosuch" + hint);
     EXPECT_EQ(cli({"bench"}), failure("no server is given: use --url valkey://HOST:PORT or set VALKEY_URL" + hint));
     EXPECT_EQ(cli({"bench", "--url", url_of(1), "--mode", "async"}), failure("127.0.0.1:1: Connection refused"));
