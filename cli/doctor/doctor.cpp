@@ -38,24 +38,19 @@ void require_access(const examination& exam) {
                              " (check the user and the password; if they are right, name another node too)"};
 }
 
-// Without INFO, the lack of findings means little.
-void require_info(const examination& exam) {
+// Why the lack of findings means little; empty if it means health.
+std::string why_unknown(const examination& exam) {
     const auto has_told = [](const examined_node& node) {
         return !node.is_sentinel && !node.unanswered.contains(subject_of_info);
     };
-    if (std::ranges::any_of(exam.nodes, has_told)) return;
-    throw std::runtime_error{
-        "no server has answered INFO, so their health is unknown. The user needs +ping +info +time +config|get "
-        "+acl|list +slowlog|get +client|list"};
-}
-
-// One node that has no finding says little about its cluster.
-void require_view(const examination& exam) {
+    if (std::ranges::none_of(exam.nodes, has_told)) {
+        return "no server has answered INFO, so their health is unknown. The user needs +ping +info +time +config|get "
+               "+acl|list +slowlog|get +client|list";
+    }
     const auto knows_others = [](const examined_node& node) { return !node.view.empty(); };
-    if (exam.kind != deployment_kind::cluster || std::ranges::any_of(exam.nodes, knows_others)) return;
-    throw std::runtime_error{
-        "no node has told the members of its cluster, so their health is unknown. The user needs +cluster|nodes "
-        "+cluster|info, and CLUSTER must not be renamed"};
+    if (exam.kind != deployment_kind::cluster || std::ranges::any_of(exam.nodes, knows_others)) return "";
+    return "no node has told the members of its cluster, so their health is unknown. The user needs +cluster|nodes "
+           "+cluster|info, and CLUSTER must not be renamed";
 }
 
 void sample_primaries(const config& settings, const layout& plan, const sample::sample_plan& keys, diagnosis& found) {
@@ -110,11 +105,12 @@ std::optional<promise> subcommand::promise_to_check(const config& settings) cons
 }
 
 int subcommand::run() const {
-    auto settings = connection_.settings();
+    if (!keys_.big && !keys_.hot && app_.count("--match") + app_.count("--rate") + app_.count("--sample-time") > 0) {
+        throw CLI::ValidationError{"--match, --rate and --sample-time need --big-keys or --hot-keys"};
+    }
+    auto settings = connection_.probing_settings();
     const auto made = promise_to_check(settings);
     settings.confirmed_by = 0;  // or a question that the client does not know would wait for replicas
-    if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
-    settings.connect_timeout = settings.command_timeout;
     auto exam = examine(settings, settings.command_timeout);
     require_access(exam);
     if (made) probe_rights(exam, *made, settings, settings.command_timeout);
@@ -124,11 +120,9 @@ int subcommand::run() const {
     if (keys_.big || keys_.hot) sample_primaries(settings, plan, keys_, found);
     std::optional<promise_verdict> promised;
     if (made) promised = judge_promise(*made, plan);
-    write_result(json_ ? report_json(plan, found, promised) : report_text(plan, found, promised));
-    if (found.worst() == severity::ok) {
-        require_info(exam);
-        require_view(exam);
-    }
+    const std::string doubt = found.worst() == severity::ok ? why_unknown(exam) : "";
+    write_result(json_ ? report_json(plan, found, promised, !doubt.empty()) : report_text(plan, found, promised));
+    if (!doubt.empty()) throw std::runtime_error{doubt};
     const auto wanted = required_ == "no-loss" ? requirement::no_loss : requirement::no_stop;
     if (promised && !required_.empty() && !promised->meets(wanted)) {
         const bool lacks_option = wanted == requirement::no_loss && made->confirmed_by == 0;

@@ -64,7 +64,8 @@ std::string report_text(const layout& plan, const diagnosis& found, const std::o
     return promised ? text + promise_text(*promised) : text;
 }
 
-std::string report_json(const layout& plan, const diagnosis& found, const std::optional<promise_verdict>& promised) {
+std::string report_json(const layout& plan, const diagnosis& found, const std::optional<promise_verdict>& promised,
+                        bool is_unknown) {
     using json = nlohmann::ordered_json;
     json findings = json::array();
     for (const auto& [what, one] : found.findings()) {
@@ -76,7 +77,7 @@ std::string report_json(const layout& plan, const diagnosis& found, const std::o
                             {"advice", advice_of(what, one)},
                             {"steps", one.steps}});
     }
-    return json_line({{"severity", level_name(found.worst())},
+    return json_line({{"severity", is_unknown ? "unknown" : level_name(found.worst())},
                       {"kind", kind_name(plan)},
                       {"nodes", known_nodes(plan)},
                       {"answered", answering_nodes(plan)},

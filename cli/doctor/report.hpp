@@ -14,7 +14,8 @@ namespace valkeyxx::cli::doctor {
 std::string report_text(const layout& plan, const diagnosis& found,
                         const std::optional<promise_verdict>& promised = {});
 /// One line, with everything.
-std::string report_json(const layout& plan, const diagnosis& found,
-                        const std::optional<promise_verdict>& promised = {});
+/// @param is_unknown  there are no findings, but too little could be checked
+std::string report_json(const layout& plan, const diagnosis& found, const std::optional<promise_verdict>& promised = {},
+                        bool is_unknown = false);
 
 }  // namespace valkeyxx::cli::doctor

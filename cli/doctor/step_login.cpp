@@ -31,6 +31,7 @@ shell_login login_of_exec(const examined_node& node, const config& settings, con
         sources.uses_url_variable && (!node.is_sentinel || node.is_seed) && !node.address.is_unix_socket();
     const config own = node.is_sentinel && !keeps_url ? with_sentinel_access(settings) : settings;
     shell_login login{.options = user_and_tls_options(own)};
+    if (node.address.is_unix_socket() && !sources.around.url.empty()) login.variables = "VALKEY_URL= ";  // for -s
     std::string inherited = sources.around.password;
     if (!keeps_url) {
         login.options += url_option(node.address, own, !sources.around.url.empty());
@@ -39,7 +40,7 @@ shell_login login_of_exec(const examined_node& node, const config& settings, con
     }
     if (own.password == inherited) return login;
     if (own.password.empty()) {
-        login.variables = "VALKEYCLI_AUTH= REDISCLI_AUTH= ";
+        login.variables += "VALKEYCLI_AUTH= REDISCLI_AUTH= ";
     } else if (!sources.file.empty() && own.password == settings.password) {
         login.options += " --password-file " + shell_word(sources.file);
     } else {

@@ -1,4 +1,4 @@
-// What should be the same on all nodes.
+// What should be the same on all nodes, and after a restart.
 #include <algorithm>
 #include <array>
 #include <functional>
@@ -87,24 +87,33 @@ std::string with_values(const std::string& own, const std::string& usual) {
     return "is " + quoted_text(own) + ", but " + quoted_text(usual);
 }
 
-// The ACL rules of the first list that the second lacks, without the digests of passwords.
+bool is_password(std::string_view rule) {
+    return rule == "nopass" || rule.find_first_of("#><!") == 0;
+}
+
+// The ACL rules of the first list that the second lacks.
 std::string extra_rules(const std::string& rules, const std::string& others) {
     const auto known = parts_of(others, " ");
     std::vector<std::string> extra;
     for (const auto rule : parts_of(rules, " ")) {
-        if (std::ranges::count(known, rule) == 0)
-            extra.emplace_back(rule.find_first_of("#><!") == 0 ? "a password" : rule);
+        if (std::ranges::count(known, rule) == 0) extra.emplace_back(rule);
     }
     return some_of(extra);
 }
 
-std::string without_passwords(const std::string& own, const std::string& usual) {
+std::string with_rules(const std::string& own, const std::string& usual) {
     if (own.empty()) return "is missing, but exists";
     if (usual.empty()) return "exists, but not";
     const auto more = extra_rules(own, usual);
     const auto fewer = extra_rules(usual, own);
     if (more.empty()) return "lacks " + fewer + ", which it has";
     return "has " + more + (fewer.empty() ? ", which it lacks" : " instead of " + fewer + " that it has");
+}
+
+// Prints no digest.
+std::string without_passwords(const std::string& own, const std::string& usual) {
+    if (own == "nopass ") return "needs no password, but needs one";
+    return usual == "nopass " ? "needs a password, but needs none" : "does not have the same passwords as";
 }
 
 // Versions write the same rights in different words, so only nodes of one version are compared.
@@ -114,16 +123,37 @@ void compare_users(const std::vector<const examined_node*>& nodes, diagnosis& fo
         for (const auto& [name, rules] : node->users) names.insert(name);
     }
     comparisons users;
+    comparisons logins;
     for (const examined_node* node : nodes) {
         for (const auto& name : names) {
             std::string rules;
+            std::string passwords;
             if (const auto user = node->users.find(name); user != node->users.end()) {
-                for (const auto& rule : user->second) rules += rule + " ";
+                for (const auto& rule : user->second) (is_password(rule) ? passwords : rules) += rule + " ";
+                logins["the user " + name][passwords].push_back(node->name());
             }
             users["the user " + name][rules].push_back(node->name());
         }
     }
-    report_unusual(users, finding_kind::users_differ, without_passwords, found);
+    report_unusual(users, finding_kind::users_differ, with_rules, found);
+    report_unusual(logins, finding_kind::users_differ, without_passwords, found);
+}
+
+// A server does not tell what its files contain, but counts the commands that change and save users. The counters have
+// no order, so one command that may have saved or undone the change is enough for doubt.
+void check_unsaved_users(const examined_node& node, diagnosis& found) {
+    const auto has_run = [&node](const std::string& command) {
+        const auto counts = fields::of_list(node.info.text("cmdstat_" + command));
+        return counts.number("calls") > counts.number("failed_calls");
+    };
+    const auto is_open = [](const auto& user) { return user.first == "default" && user.second.contains("nopass"); };
+    if (!node.settings.has("aclfile") || std::ranges::all_of(node.users, is_open)) return;
+    const bool has_acl_file = !node.settings.text("aclfile").empty();
+    const bool was_saved = has_run(has_acl_file ? "acl|save" : "config|rewrite");
+    if (!has_run("acl|setuser") || was_saved || has_run("acl|load") || has_run("acl|deluser")) return;
+    std::string fact = has_acl_file ? "but no ACL SAVE" : "but no CONFIG REWRITE";
+    if (!has_acl_file && node.info.text("config_file").empty()) fact = "and has no file to save users in";
+    found.add(finding_kind::users_unsaved, severity::warning, node.name(), "has run ACL SETUSER, " + fact);
 }
 
 std::string version_of(const fields& info) {
@@ -144,6 +174,7 @@ void check_differences(const layout& plan, diagnosis& found) {
             if (node->watched.primary.has(name))
                 settings[name][node->watched.primary.text(name)].push_back(node->name());
         }
+        check_unsaved_users(*node, found);
         if (!node->info.has("redis_version")) continue;
         versions[node->is_sentinel ? "the sentinel" : "the server"][version_of(node->info)].push_back(node->name());
         if (!node->users.empty()) with_users[version_of(node->info)].push_back(node);

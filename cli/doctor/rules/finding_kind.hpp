@@ -60,6 +60,7 @@ enum class finding_kind : std::uint8_t {
     majority_at_risk,
     uneven_shards,
     clock_wrong,
+    users_unsaved,
     settings_differ,
     versions_differ,
 };

@@ -366,6 +366,7 @@ void add_replication(trials& all) {
          .cause =
              [](ill_pair& p) {
                  p.tell_all("ACL SETUSER copier on '>right' +psync +replconf +ping");
+                 p.tell_all("CONFIG RESETSTAT");  // for users_unsaved
                  tell(p.replica, "CONFIG SET masteruser copier masterauth wrong");
                  tell(p.primary, "CLIENT KILL TYPE replica");
              },
@@ -429,7 +430,12 @@ void add_clients(trials& all) {
                            [](ill_pair& p) {
                                EXPECT_TRUE(mentions(tell(p.primary, "ACL GETUSER app"), "+get"));
                                p.tell_all("ACL SETUSER app on +get");
+                               p.tell_all("CONFIG RESETSTAT");  // for users_unsaved
                            }});
+    all.add<ill_pair>({.finding = "users_unsaved",
+                       .cause = [](ill_pair& p) { p.tell_all("ACL SETUSER app on +get"); },
+                       .advice = "CONFIG RESETSTAT",
+                       .by_hand = [](ill_pair& p) { p.tell_all("CONFIG RESETSTAT"); }});
     all.add<ill_pair>({.finding = "commands_refused",
                        .cause =
                            [](ill_pair& p) {
@@ -591,8 +597,8 @@ TEST(cli_advice_steps, log_in_as_doctor_did_and_show_no_password) {
         {"VALKEY_URL=valkeys://op:secret@" + place, ""},
         {"VALKEYCLI_AUTH=secret", "--url 'valkeys://op@" + place + "'"},
         {"VALKEY_URL=" + url_at(server, "other:wrong@") + "/99",
-         "-h 127.0.0.1 -p " + std::to_string(port.number()) + " --user op --sni other --cacert " + authority.file() +
-             " --password-file '" + server.folder() + "/a file'"}};
+         "-h 127.0.0.1 -p " + std::to_string(port.number()) + " -n 0 --user op --sni other --cacert " +
+             authority.file() + " --password-file '" + server.folder() + "/a file'"}};
     const auto doctor = "valkeyxx doctor --json --deadline 60s --cert " + own.certificate + " --key " + own.key + " ";
     for (const auto& [variable, options] : ways) {
         auto monitor = server.admin();

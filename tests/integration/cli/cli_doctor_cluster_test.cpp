@@ -111,12 +111,14 @@ TEST(cli_doctor_cluster, writes_cause_no_false_alarm_and_missing_rights_no_false
 TEST(cli_doctor_cluster, is_not_called_healthy_if_its_members_cannot_be_listed) {
     six_nodes nodes;
     nodes.node(0).admin()({"ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all", "-cluster"});
+    nodes.node(0).admin()({"CONFIG", "RESETSTAT"});  // or the user would be a finding
     program_result blind;
     poll_until("a run without the findings of a busy machine", [&] {
-        blind = cli({"doctor", "--deadline", "60s"}, stdout_is::pipe,
+        blind = cli({"doctor", "--json", "--deadline", "60s"}, stdout_is::pipe,
                     {"VALKEY_URL=" + url_at(nodes.node(0), "app:secret@")});
         return blind.exit_code < 2;
     });
+    EXPECT_EQ(parsed(blind.out)["severity"], "unknown");
     EXPECT_EQ(blind.exit_code, 1);
     EXPECT_TRUE(mentions(blind.err, "+cluster|nodes"));
 }
@@ -259,11 +261,13 @@ TEST(cli_doctor_cluster, follows_a_wrong_replication_password_to_refused_writes_
     configure(nodes.node(1), "min-replicas-to-write", "1");
     nodes.node(1).admin()({"CLIENT", "KILL", "TYPE", "replica"});
     nodes.node(2).admin()({"ACL", "SETUSER", "default", ">second-secret", "-set"});
-    auto got = await_findings(
-        url, "replication_login replica_unlinked too_few_replicas! users_differ replica_missing settings_differ");
+    auto got = await_findings(url,
+                              "replication_login replica_unlinked too_few_replicas! users_differ replica_missing "
+                              "users_unsaved settings_differ");
     EXPECT_TRUE(mentions(got.facts["replication_login"],
                          nodes.at(4) + ": its masterauth is not the password of " + nodes.at(1)));
-    EXPECT_TRUE(mentions(got.facts["users_differ"], nodes.at(2) + ": the user default has a password, -set"));
+    EXPECT_TRUE(mentions(got.facts["users_differ"], nodes.at(2) + ": the user default has -set, which"));
+    EXPECT_TRUE(mentions(got.facts["users_differ"], "the user default does not have the same passwords as on "));
     EXPECT_TRUE(mentions(got.facts["settings_differ"], nodes.at(1) + R"(: min-replicas-to-write is "1", but "0")"));
     EXPECT_FALSE(mentions(got.run.out, "secret"));
     EXPECT_FALSE(mentions(got.run.out, "2bb80d53"));  // its digest

@@ -1,11 +1,13 @@
 // valkeyxx doctor with single servers that are ill.
 #include <filesystem>
+#include <fstream>
 #include <vector>
 
 #include "integration/fixtures/processes/cli_doctor_program.hpp"
 #include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 #include "testing/proxy/fault_proxy.hpp"
+#include "testing/system/temp_dir.hpp"
 #include "testing/tls/certificates.hpp"
 
 namespace valkeyxx::testing::cli_doctor_server_test {
@@ -174,6 +176,25 @@ TEST(cli_doctor_server, lists_what_it_may_not_ask_and_fails_if_that_is_everythin
         expect_failure(cli({"doctor", "--deadline", "60s"}, stdout_is::pipe, {"VALKEY_URL=" + url_at(server, login)}),
                        "cannot examine " + server.address(), "name another node too)");
     }
+}
+
+TEST(cli_doctor_server, finds_users_that_a_restart_would_lose_until_they_are_saved) {
+    SKIP_WITHOUT("ACL DRYRUN");  // older servers do not count subcommands
+    const temp_dir folder;
+    std::ofstream{folder.file("users")} << "user old on >secret\n";
+    const ready_server server{{"--aclfile", folder.file("users")}};
+    await_findings(url_at(server), "");
+    server.admin()({"ACL", "SETUSER", "app", "on", ">secret"});
+    auto got = await_findings(url_at(server), "users_unsaved");
+    EXPECT_TRUE(mentions(got.facts["users_unsaved"], "has run ACL SETUSER, but no ACL SAVE"));
+    EXPECT_FALSE(mentions(got.run.out, "secret"));
+    EXPECT_FALSE(mentions(got.run.out, "2bb80d53"));  // its digest
+    server.admin()({"ACL", "SAVE"});
+    await_findings(url_at(server), "");
+}
+
+TEST(cli_doctor_server, refuses_options_for_a_sample_that_it_would_not_take) {
+    expect_failure(cli({"doctor", "--url", url_of(1), "--match", "user:*"}), "--match, --rate and", "--help)");
 }
 
 TEST(cli_doctor_server, samples_keys_on_request_and_prints_their_names_as_text) {

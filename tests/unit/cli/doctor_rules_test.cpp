@@ -81,6 +81,44 @@ TEST(doctor_rules, the_new_name_of_a_renamed_command_and_unknown_settings_stay_s
     EXPECT_EQ(report_of(exam).find("secret"), std::string::npos);
 }
 
+TEST(doctor_rules, passwords_that_differ_are_described_without_their_digests) {
+    const auto report_with = [](const std::string& unusual, const std::string& usual) {
+        auto exam = cluster_of(3);
+        for (examined_node& node : exam.nodes) {
+            node.info = fields::of_info("redis_version:7.2.4");
+            node.users["app"] = {"on", &node == &exam.nodes.front() ? unusual : usual};
+        }
+        const std::string text = report_of(exam);
+        EXPECT_EQ(text.find('#'), std::string::npos) << text;
+        const auto begin = text.find("the user app ");
+        return text.substr(begin, text.find(" on ", begin) - begin);
+    };
+    EXPECT_EQ(report_with("#1", "#2"), "the user app does not have the same passwords as");
+    EXPECT_EQ(report_with("nopass", "#2"), "the user app needs no password, but needs one");
+    EXPECT_EQ(report_with("#1", "nopass"), "the user app needs a password, but needs none");
+}
+
+TEST(doctor_rules, users_are_unsaved_only_if_no_command_may_have_saved_or_undone_them) {
+    const auto is_found = [](const std::string& settings, const std::string& counts, const std::string& user = "app") {
+        auto exam = cluster_of(3);
+        exam.nodes[0].settings = fields::of_list(settings);
+        exam.nodes[0].info = fields::of_info(counts);
+        exam.nodes[0].users[user] = {"on", "nopass"};
+        return finds(finding_kind::users_unsaved, exam);
+    };
+    const std::string changed = "cmdstat_acl|setuser:calls=2,failed_calls=1\n";
+    EXPECT_TRUE(is_found("aclfile=", changed));
+    EXPECT_TRUE(is_found("aclfile=", changed + "cmdstat_config|rewrite:calls=1,failed_calls=1"));
+    EXPECT_TRUE(is_found("aclfile=users", changed + "cmdstat_config|rewrite:calls=1")) << "it leaves the aclfile";
+    EXPECT_FALSE(is_found("aclfile=", changed + "cmdstat_config|rewrite:calls=1"));
+    for (const std::string command : {"save", "load", "deluser"}) {
+        EXPECT_FALSE(is_found("aclfile=users", changed + "cmdstat_acl|" + command + ":calls=1")) << command;
+    }
+    EXPECT_FALSE(is_found("aclfile=", "cmdstat_acl|setuser:calls=1,failed_calls=1"));
+    EXPECT_FALSE(is_found("aclfile=", changed, "default"));
+    EXPECT_FALSE(is_found("", changed)) << "a managed service, which refuses CONFIG";
+}
+
 TEST(doctor_rules, memory_without_a_limit_is_measured_against_the_machine) {
     auto exam = cluster_of(3);
     exam.nodes[0].info = fields::of_info("maxmemory:0\nused_memory_rss:95\ntotal_system_memory:100");
@@ -210,6 +248,13 @@ TEST(doctor_rules, a_step_at_a_sentinel_never_uses_the_login_of_the_servers) {
     EXPECT_EQ(node.exec_login.options, " --user watch --url valkey://s2:26379 --askpass");
     set_logins(node, parse_url("valkey+sentinel://app:one@s1/m").value(), {.around = {.password = "one"}});
     EXPECT_EQ(node.exec_login.variables + node.exec_login.options, "VALKEYCLI_AUTH= REDISCLI_AUTH= ");
+}
+
+TEST(doctor_rules, a_step_at_a_unix_socket_is_not_refused_for_the_url_in_the_environment) {
+    const std::string url = "unix:///run/s?db=2";
+    examined_node node{.address = {.host = "/run/s", .port = 0}};
+    set_logins(node, parse_url(url).value(), {.around = {.url = url}, .uses_url_variable = true});
+    EXPECT_EQ(node.exec_login.variables, "VALKEY_URL= ");
 }
 
 TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters) {
