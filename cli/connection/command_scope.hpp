@@ -1,58 +1,59 @@
-// What a command concerns, and whether it may leave the node that the user has named. No I/O.
+// Decides on which nodes a command runs, and which commands need the user's choice of nodes. No I/O.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <stdexcept>
+#include <string>
 #include <string_view>
 
-#include <valkeyxx/endpoint.hpp>
+#include <valkeyxx/config.hpp>
+#include <valkeyxx/target.hpp>
 
 namespace valkeyxx::cli {
 
-// All functions require at least one word.
+/// The only server of a command line; nullopt for several, and for a Sentinel service.
+std::optional<endpoint> named_address(const config& settings);
 
-enum class command_scope : std::uint8_t {
-    keys,        ///< keys or channels, or only its connection
-    node,        ///< the life, role, view of slots, clients, addresses or files of the node that runs it
-    deployment,  ///< all primaries or all nodes
-};
-command_scope scope_of(std::span<const std::string_view> words);
-
-/// It removes data, code or users without naming a key.
-bool is_destructive(std::span<const std::string_view> words);
-/// A script without keys that may write, and so may do the same.
-bool is_keyless_script(std::span<const std::string_view> words);
-/// ACL SETUSER or DELUSER. Both must reach the same nodes, or a deleted user could still log in.
-bool changes_users(std::span<const std::string_view> words);
-/// It undoes one LOAD and nothing else. SCRIPT FLUSH also removes the scripts of other programs.
-bool undoes_load(std::span<const std::string_view> words);
-/// CONFIG SET of an address, a file or the part of a node in failovers.
-/// @param with_certificates  their files count too. With a URL they do not, so that one command renews all
-bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates = false);
-/// Why the command is refused if no node is named; empty if it is not.
-std::string_view refusal_without_node(std::span<const std::string_view> words, bool in_cluster);
-
-/// The one server that the user has named.
-struct server_name {
-    endpoint address{};
-    bool is_exact = false;  ///< by -h, -p, -s or CONNECT. A URL also stands for the deployment
+/// What the command line has led to. With --node there is nothing to decide.
+struct situation {
+    bool is_cluster = false;
+    bool is_service = false;
+    std::optional<endpoint> named{};
+    bool named_has_slots = true;
+    bool named_is_listed = true;    ///< the clients of its cluster know it
+    std::optional<target> group{};  ///< of an --all-... option
+    bool is_sequence = false;       ///< the option is for many commands, of which those with keys go to their slots
+    bool is_pipe = false;           ///< of the options that choose nodes, it has only --all-primaries
 };
 
-enum class standing : std::uint8_t {
-    primary,
-    replica,
-    without_slots,
-    unidentified,  ///< a primary of a cluster that may have no slots: it is not listed, and refuses CLUSTER MYID
-    unknown,
+enum class place : std::uint8_t {
+    usual,              ///< where the client sends it
+    named,              ///< the named node of a cluster, or nowhere
+    named_unless_keys,  ///< the same, unless has_keys(): it may be a renamed FLUSHALL or SHUTDOWN
+    usual_and_named,    ///< it loads code, which the named node needs for scripts without keys
+    group,              ///< each node of situation::group
+    refused,
 };
 
-inline bool may_lack_slots(standing is) {
-    return is == standing::without_slots || is == standing::unidentified;
-}
+struct placement {
+    place where = place::usual;
+    std::string refusal{};  ///< with its remedies
+};
 
-/// Whether a destructive command has to stay at such a node.
-inline bool keeps_destructive(const server_name& name, standing is) {
-    return may_lack_slots(is) || (is != standing::primary && name.is_exact);
-}
+/// Later commands of the same input may depend on the refused one, so they must not run either.
+class refused_command : public std::invalid_argument {
+  public:
+    using std::invalid_argument::invalid_argument;
+};
+
+// These functions require at least one word.
+
+/// @param in_transaction  the result is then neither `group` nor `usual_and_named`
+placement place_of(std::span<const std::string_view> words, const situation& now, bool in_transaction = false);
+/// What to tell the user if a command for all nodes has run at the primary of a deployment that is no cluster, and has
+/// replicas; else empty.
+std::string note_on_replicas(std::span<const std::string_view> words, const config& settings);
 
 }  // namespace valkeyxx::cli

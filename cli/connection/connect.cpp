@@ -47,6 +47,29 @@ void replace_wrong_address(config& settings, const named_node& named, const time
     };
 }
 
+// Without redirects, a client still learns the primary from a read that a replica has redirected, and then writes
+// there. A bound on staleness turns that off, and means nothing else for a client that knows no replicas.
+void keep_at_server(config& settings) {
+    if (settings.cluster || !settings.service.empty()) return;
+    settings.max_redirects = 0;
+    if (settings.replicas.empty()) settings.max_staleness = std::chrono::hours{1};
+}
+
+// PUBLISH makes a client follow a server that has become a replica, whatever its settings are.
+client& still_at(client& server, const endpoint& address) {
+    if (!has_left(server, address)) return server;
+    throw exception{
+        error{errc::unknown_node, address.text() + " has become a replica: connect again, or to its primary"}};
+}
+
+// Valkey 8 answers reads only after READONLY, which older servers refuse. And a refused write is not worth repeating.
+void adapt_to_replica(config& settings, node_link& link, const time_limit& limit) {
+    const auto role = link.run(raw("ROLE").within(limit.left()));
+    if (!role || role->size() == 0 || role->view()[0].text() != "slave") return;
+    if (link.run(raw("READONLY").within(limit.left()))) settings.on_connect.push_back({"READONLY"});
+    settings.retries = settings.retries & ~retry_on::topology;
+}
+
 }  // namespace
 
 any_client::any_client(config settings, std::optional<time_limit> limit)
@@ -61,6 +84,11 @@ any_client::any_client(config settings, std::optional<time_limit> limit)
     }
 }
 
+any_client::any_client(config settings, redirects rule) : any_client{std::move(settings)} {
+    redirects_ = rule;
+    if (rule == redirects::refused && !unasked_) keep_at_server(settings_);
+}
+
 const named_node* any_client::named(const time_limit& limit, const std::string& command) {
     if (unasked_) {
         try {
@@ -72,6 +100,10 @@ const named_node* any_client::named(const time_limit& limit, const std::string& 
             throw exception{why};
         }
         if (named_) settings_.cluster = true;
+        if (!settings_.cluster && redirects_ == redirects::refused) {
+            keep_at_server(settings_);
+            adapt_to_replica(settings_, *unasked_, limit);
+        }
         const bool may_change = named_ && (named_->refusal || named_->is_busy || !named_->listed);
         if (!may_change) unasked_.reset();
     }
@@ -80,7 +112,8 @@ const named_node* any_client::named(const time_limit& limit, const std::string& 
 
 client& any_client::get(const time_limit& limit) {
     if (nodes_) return *nodes_;
-    if (server_) return *server_;
+    const bool must_stay = redirects_ == redirects::refused && settings_.service.empty() && settings_.replicas.empty();
+    if (server_) return must_stay ? still_at(*server_, settings_.seeds.front()) : *server_;
     if (const named_node* node = named_ ? &*named_ : named(limit)) {
         if (node->refusal) throw exception{*node->refusal};
         replace_wrong_address(settings_, *node, limit);
@@ -90,12 +123,20 @@ client& any_client::get(const time_limit& limit) {
     return settings_.cluster ? nodes_.emplace(settings_) : server_.emplace(settings_);
 }
 
+situation any_client::situation_for(std::optional<endpoint> address) const {
+    return {.is_cluster = settings_.cluster,
+            .is_service = !settings_.service.empty(),
+            .named = std::move(address),
+            .named_has_slots = !named_ || named_->has_slots,
+            .named_is_listed = !named_ || named_->listed.has_value()};
+}
+
 client any_client::take() && {
     return with([](client& made) { return std::move(made); });
 }
 
-any_client connected(const config& settings) {
-    any_client all{settings};
+any_client connected(const config& settings, redirects rule) {
+    any_client all{settings, rule};
     all.with([](client& nodes) { nodes.connect(); });
     return all;
 }

@@ -14,10 +14,10 @@ namespace valkeyxx::cli {
 namespace kept_connection_detail {
 namespace {
 
-// Only the first command of a session follows a redirect, or waits for its server.
+// Only the first command of a session waits for its server.
 bool may_pass_in_new_session(const error& why) {
     constexpr auto codes =
-        std::to_array<std::string_view>({"LOADING", "MASTERDOWN", "NOREPLICAS", "READONLY", "REDIRECT", "UNBLOCKED"});
+        std::to_array<std::string_view>({"LOADING", "MASTERDOWN", "NOREPLICAS", "READONLY", "UNBLOCKED"});
     return why.executed() == executed::no && std::ranges::count(codes, why.server_code()) != 0;
 }
 
@@ -58,11 +58,6 @@ void kept_connection::adopt(std::weak_ptr<void> owner, config settings) {
     settings_ = std::move(settings);
 }
 
-endpoint kept_connection::primary_of(const client& server) const {
-    const auto known = server.topology();
-    return known->shards().empty() ? settings_.seeds.front() : known->shards().front().primary.address;
-}
-
 // The old session stays unless the new one does better.
 template <class Call>
 auto kept_connection::run_in_new_session(client& server, const Call& call) {
@@ -70,7 +65,6 @@ auto kept_connection::run_in_new_session(client& server, const Call& call) {
     auto reply = made->on.try_execute(call);
     if (reply || (is_error_reply(reply.error()) && (!line_ || reply.error().executed() == executed::yes))) {
         drop();
-        made->at = primary_of(server);
         line_ = std::move(made);
     }
     return reply;
@@ -78,7 +72,6 @@ auto kept_connection::run_in_new_session(client& server, const Call& call) {
 
 template <class Call>
 auto kept_connection::run_call(client& server, const Call& call, bool is_repeatable) {
-    leave_former_server(server);
     if (!line_) return run_in_new_session(server, call);
     auto reply = line_->on.try_execute(call);
     if (reply) return reply;
@@ -90,22 +83,17 @@ auto kept_connection::run_call(client& server, const Call& call, bool is_repeata
             // The second failure must not hide that the first attempt may have run.
             if (again || again.error().may_have_run() || !reply.error().may_have_run()) return again;
         }
-    } else if ((retries || settings_.max_redirects != 0) &&
-               kept_connection_detail::may_pass_in_new_session(reply.error())) {
+    } else if (retries && kept_connection_detail::may_pass_in_new_session(reply.error())) {
         return run_in_new_session(server, call);
     }
     return reply;
-}
-
-void kept_connection::leave_former_server(const client& server) {
-    if (line_ && line_->at != primary_of(server)) drop();
 }
 
 result<value> kept_connection::run(client& server, std::span<const std::string_view> words, const command<value>& c) {
     // A server that was restarted after SHUTDOWN must not get it again.
     const bool is_harmless = c.encoded().facts().repeatable || settings_.repeat == repeat_policy::at_least_once;
     auto reply = run_call(server, c, is_harmless && !may_end_a_node(words[0]));
-    note_command(words, reply, line_ ? &line_->on : nullptr);
+    note_command(words, reply);
     return reply;
 }
 
@@ -115,20 +103,7 @@ result<pipeline_result> kept_connection::run(client& server, const transaction& 
     return replies;
 }
 
-result<value> kept_connection::run_at(client& server, const endpoint& address, const command<value>& c) {
-    if (line_ && line_->at == address) {
-        auto reply = line_->on.try_execute(c);
-        if (reply || reply.error().may_have_run()) note_write(reply ? &line_->on : nullptr);
-        if (reply || reply.error() != errc::connection_lost || reply.error().may_have_run()) return reply;
-        drop();
-    }
-    auto reply = server.try_execute(c, on(address));
-    if (reply || reply.error().may_have_run()) note_write(nullptr);
-    return reply;
-}
-
 result<value> kept_connection::wait(client& server, const command<value>& c) {
-    leave_former_server(server);
     if (line_ && !has_lost_writes_) {
         auto reply = line_->on.try_execute(c);
         if (reply || reply.error() != errc::connection_lost) return reply;
@@ -146,12 +121,11 @@ void kept_connection::apply(const command<value>& setting) {
 }
 
 // After a timeout, a cancellation or a loss, the write may be on a connection that has ended.
-void kept_connection::note_command(std::span<const std::string_view> words, const result<value>& reply,
-                                   const session* on) {
+void kept_connection::note_command(std::span<const std::string_view> words, const result<value>& reply) {
     if (watch_->was_read() || kept_connection_detail::changes_no_data(words)) return;
     if (!reply && reply.error().may_have_run()) return note_write(nullptr);
     if (reply || (reply.error().executed() == executed::yes && kept_connection_detail::runs_script(words[0])))
-        note_write(on);
+        note_write(line_ ? &line_->on : nullptr);
 }
 
 void kept_connection::note_write(const session* on) {

@@ -27,20 +27,16 @@ class kept_connection {
 
     result<value> run(client& server, std::span<const std::string_view> words, const command<value>& c);
     result<pipeline_result> run(client& server, const transaction& t);
-    /// Runs the command at this address or nowhere: in the session, if that is there.
-    result<value> run_at(client& server, const endpoint& address, const command<value>& c);
     /// For WAIT and WAITAOF.
     result<value> wait(client& server, const command<value>& c);
     /// Runs a command such as SELECT, whose effect later sessions get from the settings of their client.
     void apply(const command<value>& setting);
 
-    /// The session of the last command, and its server. Both require that this command has succeeded.
+    /// The session of the last command, which must have succeeded, and its server.
     [[nodiscard]] std::shared_ptr<session> current() const { return {line_, &line_->on}; }
-    [[nodiscard]] const endpoint& node() const { return line_->at; }
+    [[nodiscard]] const endpoint& node() const { return settings_.seeds.front(); }
     /// A write may have run without run(). @param on  its session; nullptr: it had none, or that may have ended
     void note_write(const session* on);
-    /// The same for the last command, unless it has changed no data.
-    void note_command(std::span<const std::string_view> words, const result<value>& reply, const session* on);
     /// The next command gets a new session.
     void drop();
 
@@ -49,7 +45,6 @@ class kept_connection {
     struct line {
         std::shared_ptr<void> owner;  // first, since the session must end before its client
         session on;
-        endpoint at{};
         bool has_writes = false;
     };
 
@@ -57,8 +52,7 @@ class kept_connection {
     auto run_in_new_session(client& server, const Call& call);
     template <class Call>
     auto run_call(client& server, const Call& call, bool is_repeatable);
-    [[nodiscard]] endpoint primary_of(const client& server) const;
-    void leave_former_server(const client& server);
+    void note_command(std::span<const std::string_view> words, const result<value>& reply);
 
     std::shared_ptr<read_watch> watch_;
     std::weak_ptr<void> owner_;

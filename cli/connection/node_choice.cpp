@@ -27,21 +27,24 @@ constexpr auto for_all_primaries =
                                      "FUNCTION FLUSH", "FUNCTION KILL", "FUNCTION LOAD", "FUNCTION RESTORE", "KEYS",
                                      "MEMORY PURGE", "PING", "SCRIPT EXISTS", "SCRIPT KILL", "WAIT", "WAITAOF"});
 
-bool is_in(std::span<const std::string_view> names, std::string_view word) noexcept {
-    return std::any_of(names.begin(), names.end(), [word](std::string_view name) { return same_word(name, word); });
-}
-
 }  // namespace
 
+bool is_among(std::span<const std::string_view> names, std::span<const std::string_view> words) noexcept {
+    return std::ranges::any_of(names, [words](std::string_view name) {
+        const std::size_t first = words[0].size();
+        if (name.size() <= first || name[first] != ' ') return same_word(name, words[0]);
+        return words.size() > 1 && same_word(name.substr(0, first), words[0]) &&
+               same_word(name.substr(first + 1), words[1]);
+    });
+}
+
 bool concerns_one_node(std::span<const std::string_view> words) noexcept {
-    return is_in(of_one_node, words[0]) && !(words.size() > 1 && is_in(of_all, words[1]));
+    return is_among(of_one_node, words) && !(words.size() > 1 && is_among(of_all, words.subspan(1)));
 }
 
 std::optional<target> implied_nodes(std::span<const std::string_view> words) {
-    constexpr std::size_t longest = 16;  // more than any subcommand above: the word may be a large value
-    const auto two = std::string{words[0]} + " " + std::string{words.size() > 1 ? words[1].substr(0, longest) : ""};
-    if (is_in(for_all_nodes, two)) return on_all_nodes();
-    if (is_in(for_all_primaries, words[0]) || is_in(for_all_primaries, two)) return on_all_primaries();
+    if (is_among(for_all_nodes, words)) return on_all_nodes();
+    if (is_among(for_all_primaries, words)) return on_all_primaries();
     return std::nullopt;
 }
 
@@ -50,8 +53,7 @@ bool may_be_copied_to_replicas(std::string_view name) noexcept {
 }
 
 bool may_need_primary(std::string_view name) noexcept {
-    return same_word(name, "EVAL") || same_word(name, "EVALSHA") || same_word(name, "FCALL") ||
-           same_word(name.substr(0, 3), "FT.");
+    return same_word(name.substr(0, 3), "FT.");
 }
 
 bool tells_of_a_node(std::string_view name) noexcept {
@@ -65,10 +67,6 @@ bool may_end_a_node(std::string_view name) noexcept {
 
 bool waits_for_replicas(std::string_view name) noexcept {
     return same_word(name, "WAIT") || same_word(name, "WAITAOF");
-}
-
-bool changes_primary(std::string_view name) noexcept {
-    return same_word(name, "REPLICAOF") || same_word(name, "SLAVEOF");
 }
 
 std::string check_endpoint(const std::string& text) {

@@ -7,15 +7,25 @@
 namespace valkeyxx::cli {
 
 error in_words_of_server(const error& why) {
+    const auto reworded = [&why](errc code, std::string text) {
+        return error{code, std::move(text)}.with(why.command(), why.node(), why.attempts(), why.executed());
+    };
+    if (const auto at = why.text().find("REDIRECT "); why == errc::too_many_redirects && at != std::string::npos)
+        return reworded(errc::server_error, why.text().substr(at));
     const auto advice = why.text().find(" (the server is part of a cluster");
-    if (advice == std::string::npos) return why;
-    return error{why.which(), why.text().substr(0, advice)}.with(why.command(), why.node(), why.attempts(),
-                                                                 why.executed());
+    return advice == std::string::npos ? why : reworded(why.which(), why.text().substr(0, advice));
 }
 
 bool is_error_reply(const error& why) {
     if (why.which() != errc::server_error && why.which() != errc::access_denied) return false;
     return why.server_code() != "DENIED" && !why.text().starts_with("ERR max number of clients");
+}
+
+bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit) {
+    std::vector<std::string_view> asked{"COMMAND", "GETKEYS"};
+    asked.insert(asked.end(), words.begin(), words.end());
+    const auto keys = server.try_execute(raw(std::span{std::as_const(asked)}).within(limit.left()));
+    return keys && keys->size() != 0;
 }
 
 config settings_for_node(config settings, const endpoint& address) {

@@ -6,9 +6,12 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <valkeyxx/client.hpp>
+
+#include "cli/connection/time_limit.hpp"
 
 namespace valkeyxx::cli {
 
@@ -25,8 +28,11 @@ struct node_answers {
 
 /// Whether the error is a server's reply to a command, and not a failure to reach it or to log in.
 bool is_error_reply(const error& why);
-/// Removes the advice for programmers that the client of a single server adds to MOVED and its like.
+/// Removes what the client of a single server adds for programmers to MOVED, REDIRECT and their like.
 error in_words_of_server(const error& why);
+
+/// For a command that only the server knows. False also if it does not tell.
+bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit);
 
 /// The settings of a client, synchronous or not, for this address alone. It does not retry. Give its commands the
 /// target on(address).

@@ -135,12 +135,8 @@ reach roster::compare(std::string_view command, const deliveries& made) const {
         const auto name = member.address.host.empty() ? member.id : member.address.text();
         if (is_another_at(member)) {
             miss(name, "node " + member.id + " announces this address, but another server answers there");
-            found.is_misdirected = found.is_misdirected || !member.has_flag("fail");
-        } else if (!made.contains(member.address)) {
+        } else if (!made.contains(member.address) && (needs_spares_ || !member.slots.empty())) {
             miss(name, why_left_out(member));
-            // After a failover since the list was made, another node has got the command in its place.
-            if (!member.slots.empty() && !member.has_flag("fail") && made.size() < members_.size())
-                found.is_misdirected = true;
         }
     }
     std::size_t reached = 0;
@@ -159,19 +155,21 @@ reach roster::compare(std::string_view command, const deliveries& made) const {
     return found;
 }
 
-void tell_unreached(client& nodes, const config& settings, const target& group, std::string_view command,
-                    const time_limit& limit) {
+bool tell_unreached(client& nodes, const config& settings, const target& group, std::string_view command,
+                    const time_limit& limit, const std::optional<endpoint>& also) {
     const roster expected{nodes, settings, group, limit};
     deliveries made;
+    if (also) note_delivery(made, *also, nullptr);
     try {
         for (const auto& [node, reply] : nodes.execute_each(raw("PING").within(time_for_roster(limit)), group)) {
             note_delivery(made, node, reply ? nullptr : &reply.error());
         }
     } catch (const exception& failure) {
-        if (failure.error() != errc::unknown_node) return;  // without a topology, the command has errors of its own
+        if (failure.error() != errc::unknown_node) return false;  // without a topology, the command fails anyway
     }
     const reach found = expected.compare(command, made);
     if (!found.is_complete()) std::ranges::for_each(found.sentences, complain);
+    return !found.is_complete();
 }
 
 }  // namespace valkeyxx::cli

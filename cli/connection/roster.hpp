@@ -19,9 +19,9 @@ void note_delivery(deliveries& all, const endpoint& address, const error* failur
 
 struct reach {
     std::vector<std::string> sentences{};  ///< how many nodes were reached, and then each one that was not
-    bool is_misdirected = false;           ///< the address of a node leads to another server
 
     [[nodiscard]] bool is_complete() const noexcept { return sentences.size() == 1; }
+    [[nodiscard]] int exit_code() const noexcept { return is_complete() ? 0 : 1; }
 };
 
 class roster {
@@ -33,6 +33,8 @@ class roster {
 
     /// Whether the node is of the group, but clients do not reach it. It then counts as being at its named address.
     bool adopt(const named_node& named);
+    /// For a command about the shards, whose result is complete without the primaries that have no slots.
+    void excuse_spares() noexcept { needs_spares_ = false; }
     /// An address of the group that leads to another server than the topology says, or that two nodes announce.
     [[nodiscard]] const std::optional<endpoint>& wrong_address() const noexcept { return wrong_address_; }
     /// The group, without such deliveries.
@@ -48,6 +50,7 @@ class roster {
     [[nodiscard]] bool is_another_at(const listed_node& member) const;
 
     target group_;
+    bool needs_spares_ = true;
     std::vector<endpoint> addresses_;
     std::optional<endpoint> wrong_address_;
     std::vector<listed_node> members_;
@@ -55,8 +58,9 @@ class roster {
     std::optional<error> unlisted_;        // why members may be missing
 };
 
-/// Says on stderr which nodes of the group this client does not reach now, if there are any.
-void tell_unreached(client& nodes, const config& settings, const target& group, std::string_view command,
-                    const time_limit& limit);
+/// Says on stderr which nodes of the group this client does not reach now, and returns whether there are any.
+/// @param also  a node that the caller has reached by itself
+bool tell_unreached(client& nodes, const config& settings, const target& group, std::string_view command,
+                    const time_limit& limit, const std::optional<endpoint>& also = std::nullopt);
 
 }  // namespace valkeyxx::cli

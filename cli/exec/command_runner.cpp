@@ -33,7 +33,6 @@ struct call {
     bool may_block_longer;
 
     [[nodiscard]] key_route route() const { return request.encoded().facts().route; }
-    [[nodiscard]] bool needs_node() const { return may_end_a_node(words[0]) || route() == key_route::named_node; }
     [[nodiscard]] command<value> timed() const {
         const bool may_block = request.encoded().facts().how == handling::blocks || route() == key_route::unlisted;
         return may_block && may_block_longer ? request : command<value>{request}.within(limit.left());
@@ -84,67 +83,48 @@ config watched(config settings, std::shared_ptr<observer> watch) {
 class command_runner::state {
   public:
     state(config settings, run_choices choices)
-        : choices_{std::move(choices)}, servers_{command_runner_detail::watched(std::move(settings), watch_)} {}
+        : choices_{std::move(choices)},
+          servers_{command_runner_detail::watched(std::move(settings), watch_), redirects::refused} {}
 
     int run(std::span<const std::string_view> words) {
         answered_by_.reset();
         call c = prepare(words);
         if (waits_for_replicas(words[0])) return run_wait(c);
-        if (choices_.to && !choices_.to->many()) return print(c, run_only_at(c, choices_.to->nodes().at(0)));
+        if (has_one_node()) return print(c, run_only_at(c, choices_.to->nodes().at(0)));
         const named_node* const named = servers_.named(c.limit, c.request.encoded().name());
-        if (choices_.to) {
-            require_consent(c, *choices_.to);
+        const place where = require_place(words, false);
+        const bool is_unknown = choices_.to && c.route() == key_route::unlisted;
+        if (where == place::group || (is_unknown && !has_keys(words, servers_.get(c.limit), c.limit)))
             return run_each(c, *choices_.to, named);
-        }
-        if (home() != nullptr && home_->keeps(words)) return run_at_home(c, named);
+        if (where == place::named) return print_from(c, named, run_at(c, link_to(*choices_.named)));
         if (named != nullptr && belongs_on(c, *named)) {
             const auto reply = run_at(c, link_to(named->address));
-            if (!command_runner_detail::is_redirect(reply)) return print_from(c, *named, reply);
+            if (!command_runner_detail::is_redirect(reply)) return print_from(c, named, reply);
         }
         client& nodes = servers_.get(c.limit);
-        const config& settings = servers_.settings();
-        if (c.needs_node() && (settings.cluster || !settings.service.empty())) {
-            throw std::invalid_argument{std::string{words[0]} + " needs a node: use --node HOST:PORT"};
-        }
-        if (const auto why = refusal_without_node(words, settings.cluster); !why.empty())
-            throw std::invalid_argument{std::string{why}};
-        const auto group = implied_nodes(words);
-        require_consent(c, group.value_or(on_all_primaries()));
-        if (group && has_several(*group)) return run_joined(c, nodes, *group, named);
+        if (const auto group = implied_nodes(words); group && servers_.settings().cluster)
+            return run_joined(c, nodes, *group, where == place::usual_and_named ? named : nullptr);
         return run_anywhere(c, nodes, named != nullptr);
     }
 
-    void confirm_queued(std::span<const std::string_view> words) {
-        call c = prepare(words);
-        if (!servers_.settings().cluster) require_consent(c, on_all_primaries());
+    std::optional<endpoint> required_node(std::span<const std::string_view> words) {
+        if (has_one_node()) return std::nullopt;
+        if (require_place(words, true) == place::named) return choices_.named;
+        const call c = prepare(words);
+        if (!choices_.named || !servers_.settings().cluster || c.route() != key_route::unlisted) return std::nullopt;
+        return has_keys(words, link_to(*choices_.named).server(), c.limit) ? std::nullopt : choices_.named;
     }
 
     [[nodiscard]] const std::optional<endpoint>& answered_by() const { return answered_by_; }
     any_client& servers() { return servers_; }
 
-    named_server* home() {
-        if (!choices_.named || choices_.to) return nullptr;
-        const auto usual = [this]() -> client& {
-            return servers_.get(time_limit{servers_.settings().command_timeout});
-        };
-        if (!home_) home_.emplace(servers_.settings(), *choices_.named, usual);
-        return &*home_;
-    }
-
     // A session stays at one server, and its writes have no records.
     kept_connection* kept() {
-        if (choices_.to) return choices_.to->many() ? nullptr : choices_.kept;
+        if (choices_.to) return has_one_node() ? choices_.kept : nullptr;
         const config& settings = servers_.settings();
         const bool fits = !has_several(on_all_nodes()) && settings.reads == read_from::primary &&
                           settings.repeat != repeat_policy::exactly_once;
         return fits ? choices_.kept : nullptr;
-    }
-
-    void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) const {
-        const auto& named = choices_.named;
-        if (choices_.to || !named || !named->is_exact || !node || *node == named->address) return;
-        complain(std::string{command} + " was answered by " + node->text() + ", not by " + named->address.text() +
-                 "; to keep it there, use --node");
     }
 
   private:
@@ -167,49 +147,18 @@ class command_runner::state {
         return settings.cluster || (has_replicas && group.to() != target::where::all_primaries);
     }
 
-    int run_at_home(const call& c, const named_node* named) {
-        const config& settings = servers_.settings();
-        const auto reply = home_->run(c.words, c.timed(), kept());
-        if (reply || is_error_reply(reply.error())) answered_by_ = home_->name().address;
-        print(c, reply);
-        if (named != nullptr && !named->has_peers) return 0;
-        if (const auto note = home_->note_on_kept(c.words); !note.empty()) {
-            complain(note);
-        } else if (settings.cluster && tells_of_its_node(c)) {
-            tell_node(c);
-        }
-        return 0;
+    [[nodiscard]] bool has_one_node() const { return choices_.to && !choices_.to->many(); }
+
+    [[nodiscard]] place require_place(std::span<const std::string_view> words, bool in_transaction) const {
+        situation now = servers_.situation_for(choices_.named);
+        now.group = choices_.to;
+        now.is_sequence = choices_.is_sequence;
+        const placement found = place_of(words, now, in_transaction);
+        if (found.where == place::refused) throw refused_command{found.refusal};
+        return found.where;
     }
 
-    void require_consent(call& c, const target& group) {
-        if (!choices_.confirm || !is_destructive(c.words)) return;
-        const std::string nodes = nodes_beyond_named(c, group);
-        const std::string name = c.request.encoded().name();
-        if (nodes.empty()) return;
-        if (!choices_.confirm(name + " would reach " + nodes))
-            throw std::invalid_argument{name + " was not sent; for one node, start with --node HOST:PORT"};
-        c.limit = time_limit{servers_.settings().command_timeout};  // the user has taken time
-    }
-
-    // Empty if the command reaches only what the user has named.
-    std::string nodes_beyond_named(const call& c, const target& group) {
-        if (!has_several(group)) {
-            if (home() == nullptr || home_->role() == standing::primary) return "";
-            return "the primary of " + home_->name().address.text() +
-                   (home_->role() == standing::unknown ? ", if that is a replica" : "");
-        }
-        // Outside of a cluster, only an option sends a command to the replicas.
-        const bool with_replicas =
-            group.to() != target::where::all_primaries && (servers_.settings().cluster || choices_.to);
-        client& nodes = servers_.get(c.limit);
-        nodes.execute(topology_refresh());
-        std::string all;
-        for (const endpoint& node : command_runner_detail::addresses_of(
-                 *nodes.topology(), group.to() != target::where::all_replicas, with_replicas))
-            all += (all.empty() ? "" : ", ") + node.text();
-        return choices_.named && all == choices_.named->address.text() ? "" : all;
-    }
-
+    // Other commands that the named node of a cluster gets first. It may redirect them.
     bool belongs_on(const call& c, const named_node& named) {
         if (c.route() == key_route::unlisted) return !has_keys(c.words, link_to(named.address).server(), c.limit);
         // No client of the cluster finds its keys. For those of other nodes it redirects.
@@ -239,61 +188,61 @@ class command_runner::state {
         return reply;
     }
 
-    // A replica answers reads only after READONLY, which other servers may refuse.
     result<value> run_only_at(const call& c, const endpoint& address) {
-        auto reply = run_at(c, link_to(address), kept());
-        if (reply || (reply.error().server_code() != "MOVED" && reply.error().server_code() != "REDIRECT"))
-            return reply;
+        return or_as_read(c, address, run_at(c, link_to(address), kept()));
+    }
+
+    // A replica answers reads only after READONLY, which other servers may refuse.
+    result<value> or_as_read(const call& c, const endpoint& address, result<value> reply) {
+        if (reply) return reply;
+        const error why = in_words_of_server(reply.error());
+        if (why.server_code() != "MOVED" && why.server_code() != "REDIRECT") return reply;
         auto read = run_at(c, link_to(address, true));
-        return read || read.error().executed() != executed::no ? read : reply;
+        return read || read.error().executed() != executed::no ? read : result<value>{why};
     }
 
     int run_anywhere(const call& c, client& nodes, bool is_named) {
-        const bool is_unknown = servers_.settings().cluster && !is_named && c.route() == key_route::unlisted;
+        const config& settings = servers_.settings();
+        const bool is_unknown = settings.cluster && !is_named && c.route() == key_route::unlisted;
         const bool names_node = tells_of_its_node(c) || (is_named && c.route() == key_route::any) ||
                                 (is_unknown && !has_keys(c.words, nodes, c.limit));
         watch_->take();
-        // After a redirect, the named server is a replica. A session would not copy scripts and users to it.
-        const bool is_copied = may_be_copied_to_replicas(c.words[0]) && !same_word(c.words[0], "FUNCTION") &&
-                               kept() != nullptr && home() != nullptr && home_->was_left();
-        const auto reply =
-            kept() != nullptr && !is_copied ? kept()->run(nodes, c.words, c.timed()) : nodes.try_execute(c.timed());
+        auto reply = kept() != nullptr ? kept()->run(nodes, c.words, c.timed()) : nodes.try_execute(c.timed());
         const auto made = watch_->take();
         answered_by_ = made.size() == 1 && !made.begin()->second ? std::optional{made.begin()->first} : std::nullopt;
+        if (choices_.named && !settings.cluster) reply = or_as_read(c, *choices_.named, std::move(reply));
         print(c, reply);
-        if (names_node && servers_.settings().cluster && nodes.topology()->nodes().size() > 1) {
-            tell_node(c);
-        } else if (!servers_.settings().cluster) {
-            tell_if_elsewhere(c.words[0], answered_by_);
-        }
+        if (names_node && settings.cluster && nodes.topology()->nodes().size() > 1) tell_node(c);
+        if (const auto note = note_on_replicas(c.words, settings); !note.empty()) complain(note);
         return 0;
     }
 
-    // The library joins the replies.
-    int run_joined(const call& c, client& nodes, const target& group, const named_node* named) {
+    // The library joins the replies. @param also  a node that it does not know, or nullptr
+    int run_joined(const call& c, client& nodes, const target& group, const named_node* also) {
+        const std::string name = c.request.encoded().name();
         roster expected{nodes, servers_.settings(), group, c.limit};
+        if (group.to() == target::where::all_primaries && name != "FUNCTION LOAD") expected.excuse_spares();
         if (const auto& wrong = expected.wrong_address()) {
             throw exception{error{
                 errc::unknown_node,
-                c.request.encoded().name() + " was not sent: a node announces " + wrong->text() +
+                name + " was not sent: a node announces " + wrong->text() +
                     ", where another server answers; use --all-primaries or --all-nodes, which check each address"}};
         }
         watch_->take();
         const auto reply = nodes.try_execute(c.timed());
         auto made = watch_->take();
         if (made.empty()) return print(c, reply);
-        if (reply && named != nullptr && !made.contains(named->address) && home() != nullptr &&
-            home()->also_needs(c.words)) {
-            expected.adopt(*named);
-            const auto own = home()->run(c.words, c.timed());
-            note_delivery(made, named->address, own ? nullptr : &own.error());
+        if (reply && also != nullptr && !made.contains(also->address)) {
+            expected.adopt(*also);
+            const auto own = link_to(also->address).run(c.timed());
+            note_delivery(made, also->address, own ? nullptr : &own.error());
         }
-        const reach found = expected.compare(c.request.encoded().name(), made);
+        const reach found = expected.compare(name, made);
         if (reply) print(c, reply);
         // Health checks compare all output with PONG.
         if (!found.is_complete() || !same_word(c.words[0], "PING")) std::ranges::for_each(found.sentences, complain);
         if (!reply) throw exception{reply.error()};
-        return found.is_misdirected ? 1 : 0;
+        return found.exit_code();
     }
 
     int run_each(const call& c, const target& group, const named_node* named) {
@@ -332,12 +281,11 @@ class command_runner::state {
         }
         const reach found = expected.compare(c.request.encoded().name(), made);
         if (has_several(group)) std::ranges::for_each(found.sentences, complain);
-        return has_failed || found.is_misdirected ? 1 : 0;
+        return has_failed ? 1 : found.exit_code();
     }
 
     int run_wait(const call& c) {
-        const bool has_node = choices_.to && !choices_.to->many();
-        client& server = has_node ? link_to(choices_.to->nodes().at(0)).server() : servers_.get(c.limit);
+        client& server = has_one_node() ? link_to(choices_.to->nodes().at(0)).server() : servers_.get(c.limit);
         if (kept() != nullptr) return print(c, kept()->wait(server, c.timed()));
         if (choices_.kept != nullptr) {
             // With --node, writes would no longer run exactly once.
@@ -348,13 +296,14 @@ class command_runner::state {
                 "the URL" +
                 (is_once ? "" : ", or start with --node HOST:PORT")};
         }
-        if (has_node || (!choices_.to && !servers_.settings().cluster))
+        if (has_one_node() || (!choices_.to && !servers_.settings().cluster))
             return print(c, server.new_session().try_execute(c.timed()));
         return wait_at_each(c, server, choices_.to.value_or(on_all_primaries()));
     }
 
     int wait_at_each(const call& c, client& nodes, const target& group) {
-        const roster expected{nodes, servers_.settings(), group, c.limit};
+        roster expected{nodes, servers_.settings(), group, c.limit};
+        if (!choices_.to) expected.excuse_spares();
         nodes.execute(topology_refresh());
         std::vector<node_result<value>> replies;
         for (const endpoint& node :
@@ -376,7 +325,7 @@ class command_runner::state {
         print(c, lowest);
         const reach found = expected.compare(c.request.encoded().name(), made);
         std::ranges::for_each(found.sentences, complain);
-        return found.is_misdirected ? 1 : 0;
+        return found.exit_code();
     }
 
     int print(const call& c, const result<value>& reply) {
@@ -384,11 +333,12 @@ class command_runner::state {
         return 0;
     }
 
-    int print_from(const call& c, const named_node& named, const result<value>& reply) {
+    // @param named  nullptr if a prompt has replaced it by other nodes of its cluster
+    int print_from(const call& c, const named_node* named, const result<value>& reply) {
         print(c, reply);
-        if (!named.has_peers) return 0;
+        if (named != nullptr && !named->has_peers) return 0;
         if (implied_nodes(c.words) && concerns_one_node(c.words)) {
-            complain(c.request.encoded().name() + " reached only " + named.address.text() +
+            complain(c.request.encoded().name() + " reached only " + choices_.named->text() +
                      ", which clients of its cluster do not use; for the other nodes too, use --all-nodes");
         } else if (tells_of_its_node(c)) {
             tell_node(c);
@@ -405,7 +355,6 @@ class command_runner::state {
     run_choices choices_;
     std::shared_ptr<delivery_watch> watch_ = std::make_shared<delivery_watch>();
     any_client servers_;
-    std::optional<named_server> home_;
     std::optional<endpoint> answered_by_;
     std::array<std::optional<node_link>, 2> links_;  // without and with READONLY
 };
@@ -418,24 +367,16 @@ int command_runner::run(std::span<const std::string_view> command) {
     return state_->run(command);
 }
 
-void command_runner::confirm_queued(std::span<const std::string_view> command) {
-    state_->confirm_queued(command);
+std::optional<endpoint> command_runner::required_node(std::span<const std::string_view> command) {
+    return state_->required_node(command);
 }
 
 std::optional<endpoint> command_runner::answered_by() const {
     return state_->answered_by();
 }
 
-named_server* command_runner::home() {
-    return state_->home();
-}
-
 kept_connection* command_runner::kept() {
     return state_->kept();
-}
-
-void command_runner::tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) {
-    state_->tell_if_elsewhere(command, node);
 }
 
 any_client& command_runner::servers() {

@@ -1,7 +1,6 @@
 // Runs one command after the other on the right nodes, and prints the replies.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -10,7 +9,6 @@
 
 #include "cli/connection/connect.hpp"
 #include "cli/connection/kept_connection.hpp"
-#include "cli/connection/named_server.hpp"
 #include "cli/output/show.hpp"
 
 namespace valkeyxx::cli {
@@ -20,11 +18,9 @@ struct run_choices {
     std::string delimiter = "\n";
     std::optional<target> to{};  ///< one node, or all primaries, replicas or nodes
     bool across_slots = false;
-    bool tells_node = true;  ///< on stderr, after a report about one node
-    std::optional<server_name> named{};
-    /// Called with the question for the user before a destructive command reaches more than the named node; the command
-    /// runs if it returns true. Without this function, commands run without confirmation.
-    std::function<bool(const std::string&)> confirm{};
+    bool tells_node = true;           ///< on stderr, after a report about one node
+    std::optional<endpoint> named{};  ///< see named_address()
+    bool is_sequence = false;         ///< see situation::is_sequence
     kept_connection* kept = nullptr;  ///< of a prompt, whose WAIT has to count for earlier commands
 };
 
@@ -38,21 +34,18 @@ class command_runner {
     ~command_runner();
 
     /// Writes the reply to stdout, and to stderr which nodes it has reached. Returns the exit code: 1 if one of several
-    /// nodes failed. Throws `exception` if the command fails, and std::invalid_argument if it needs a node and none is
-    /// named. Requires at least one word.
+    /// nodes failed or was left out. Throws `exception` if the command fails, and std::invalid_argument if it is not
+    /// sent, which is a `refused_command` if the user has to choose its nodes. Requires at least one word.
     int run(std::span<const std::string_view> command);
-    /// Applies run_choices::confirm to a command of a transaction. Throws std::invalid_argument if the user declines.
-    void confirm_queued(std::span<const std::string_view> command);
+    /// For a command of a transaction: the named node, if the transaction must run there.
+    /// Throws `refused_command`. Requires that servers().named() was called.
+    std::optional<endpoint> required_node(std::span<const std::string_view> command);
     /// The node that has answered the last command, also with an error; nullopt if there were several or none.
     [[nodiscard]] std::optional<endpoint> answered_by() const;
     /// For transactions, subscriptions and monitors.
     [[nodiscard]] any_client& servers();
-    /// nullptr if none is named, or an option chooses the nodes. Requires that servers().named() was called.
-    [[nodiscard]] named_server* home();
-    /// nullptr unless run_choices::kept can carry all writes. Requires the same as home().
+    /// nullptr unless run_choices::kept can carry all writes. Requires that servers().named() was called.
     [[nodiscard]] kept_connection* kept();
-    /// Says on stderr if this is not the server that -h, -p or -s has named.
-    void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node);
 
   private:
     class state;

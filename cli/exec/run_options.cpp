@@ -32,12 +32,12 @@ run_options::run_options(CLI::App& app, const std::string& deadline_help) {
 void run_options::add_format_options(CLI::App& app) {
     auto* json = app.add_flag("--json", json_, "Print the reply as one line of JSON");
     auto* raw = app.add_flag("--raw", raw_, "Print strings unformatted, even on a terminal");
-    app.add_flag("--no-raw", no_raw_, "Print the formatted reply, even to a file or pipe")
-        ->excludes(raw)
-        ->excludes(json);
-    raw->excludes(json);
-    app.add_flag("--csv", csv_, "Print the reply as one line of CSV")->excludes(raw)->excludes(json);
-    app.add_option("-D", delimiter_, "Text after a raw reply (default: a line feed)")->type_name("DELIMITER");
+    auto* no_raw = app.add_flag("--no-raw", no_raw_, "Print the formatted reply, even to a file or pipe");
+    auto* csv = app.add_flag("--csv", csv_, "Print each reply as a record of CSV (RFC 4180)");
+    exclude_each_other({json, raw, no_raw, csv});
+    app.add_option("-D", delimiter_, "Text after a raw reply (default: a line feed)")
+        ->type_name("DELIMITER")
+        ->excludes(json, no_raw, csv);
     auto* resp2 = app.add_flag("-2", resp2_, "Use RESP2 (the default, except with --json)");
     app.add_flag("-3", resp3_, "Use RESP3, which has types for maps, sets and numbers")->excludes(resp2);
 }
@@ -82,7 +82,7 @@ run_choices run_options::choices(const config& settings) const {
             .delimiter = delimiter_,
             .to = chosen_target(),
             .across_slots = across_slots_,
-            .named = connection_.name_in(settings)};
+            .named = named_address(settings)};
 }
 
 }  // namespace valkeyxx::cli

@@ -22,7 +22,8 @@ constexpr std::string_view general_help =
     "  Ctrl-C                      ends a command, SUBSCRIBE or MONITOR\n"
     "  Ctrl-R                      searches the history\n"
     "  QUIT, EXIT, Ctrl-D          ends the program\n"
-    "In a cluster, FLUSHALL, KEYS, CONFIG SET and their like reach all shards.\n";
+    "In a cluster, KEYS and DBSIZE cover all shards. For FLUSHALL, CONFIG SET and their like,\n"
+    "start with --node HOST:PORT, --all-primaries or --all-nodes.\n";
 
 std::string in_capitals(std::string_view word) {
     std::string all = to_line(word);

@@ -82,6 +82,9 @@ command_outcome conversation::run(word_span words) {
         dispatch(words);
     } catch (const exception& failure) {
         outcome_.why = failure.error();
+    } catch (const refused_command& refusal) {
+        outcome_.why = error{errc::invalid_argument, refusal.what()};
+        outcome_.stops_input = true;
     } catch (const std::invalid_argument& wrong) {
         outcome_.why = error{errc::invalid_argument, wrong.what()};
     }
@@ -133,18 +136,6 @@ void conversation::run_ordinary(word_span words) {
     command_runner& runner = servers()->runner();
     outcome_.has_failed = runner.run(words) != 0;
     outcome_.node = runner.answered_by();
-    return_to_named(changes_primary(words[0]));
-}
-
-// A client remembers that the named server has refused writes, and stays at the primary to which it was redirected.
-void conversation::return_to_named(bool has_changed_primary) {
-    if (!servers_ || servers_->has_several_nodes()) return;
-    named_server* const home = servers_->runner().home();
-    if (has_changed_primary || (home != nullptr && outcome_.node == home->name().address && home->was_left() &&
-                                home->ask_role() == standing::primary)) {
-        kept_->drop();
-        disconnect();
-    }
 }
 
 void conversation::run_in_transaction(word_span words) {
@@ -153,10 +144,6 @@ void conversation::run_in_transaction(word_span words) {
         return;
     }
     if (same_word(words[0], "MULTI")) throw std::invalid_argument{"ERR MULTI calls can not be nested"};
-    if (choices_.to && choices_.to->many()) {
-        throw std::invalid_argument{
-            "a transaction runs on one node: start without --all-primaries, --all-replicas and --all-nodes"};
-    }
     transaction_->queue(*servers(), words);
     print(status_reply("QUEUED"), words);
 }
@@ -168,7 +155,6 @@ void conversation::execute_transaction(word_span words) {
     const value reply = ended->execute(used);
     const reply_view replies = reply;
     if (!replies.empty()) outcome_.node = used.last_node();
-    if (!used.is_cluster()) used.runner().tell_if_elsewhere(words[0], outcome_.node);
     outcome_.has_failed = std::any_of(replies.begin(), replies.end(), [](reply_view one) { return one.is_error(); });
     if (replies.is_null())
         outcome_.why = error{errc::transaction_conflict, "EXEC has run nothing: a watched key has changed"};
@@ -176,7 +162,6 @@ void conversation::execute_transaction(word_span words) {
         settings_.database = *database;
         disconnect();
     }
-    return_to_named(ended->has_change_of_primary());
     print(reply, words);
 }
 
@@ -226,7 +211,7 @@ void conversation::change_server(word_span words) {
     known_nodes_.clear();
     settings_ = at_address(settings_, address);
     at_start_ = at_address(at_start_, address);
-    choices_.named = server_name{.address = address, .is_exact = true};
+    choices_.named = address;
     if (choices_.to && !choices_.to->many()) choices_.to = on(address);
     print(status_reply("OK"), words);
 }

@@ -24,9 +24,6 @@ class conversation {
     /// Does not connect.
     conversation(config settings, run_choices choices);
 
-    /// See run_choices::confirm. Call this before the first command.
-    void confirm_with(std::function<bool(const std::string&)> ask) { choices_.confirm = std::move(ask); }
-
     /// Prints the reply. Throws std::system_error if that fails.
     command_outcome run(word_span words);
     /// A line was no command: an open transaction must not run without it.
@@ -42,7 +39,6 @@ class conversation {
     void dispatch(word_span words);
     void run_in_transaction(word_span words);
     void run_ordinary(word_span words);
-    void return_to_named(bool has_changed_primary);
     void execute_transaction(word_span words);
     void listen(word_span words);
     void change_settings(word_span words);

@@ -72,9 +72,8 @@ void print_messages(client& nodes, word_span words, const run_choices& choices) 
 
 void print_monitored(client& nodes, const run_choices& choices) {
     auto feed = nodes.command_monitor(choices.to.value_or(on_all_nodes()));
-    print_until_cancelled(feed, nodes.command_timeout(), [&](const monitored_command& c) {
-        write_result(report_monitored(c, choices.how == format::json));
-    });
+    print_until_cancelled(feed, nodes.command_timeout(),
+                          [&](const monitored_command& c) { write_result(report_monitored(c, choices.how)); });
 }
 
 }  // namespace valkeyxx::cli::prompt

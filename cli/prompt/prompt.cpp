@@ -31,6 +31,7 @@ int subcommand::run() const {
     const config settings = options_.settings();
     run_choices choices = options_.choices(settings);
     choices.tells_node = !on_terminal;
+    choices.is_sequence = true;
     conversation talk{settings, choices};
     bool has_worked = true;
     if (on_terminal) {

@@ -41,7 +41,6 @@ class terminal_loop {
   public:
     explicit terminal_loop(conversation& talk) : talk_{&talk} {
         if (!editor_) editor_ = plain_editor(keys_);
-        talk.confirm_with([this](const std::string& what) { return confirm(what); });
     }
 
     void run() {
@@ -101,14 +100,6 @@ class terminal_loop {
         const bool may_know_more = !has_asked_ || is_any_of(words[0], {"AUTH", "HELLO", "CONNECT", "MODULE"});
         if (may_know_more && !talk_->is_in_transaction() && !this_thread_cancelled()) learn_commands();
         return true;
-    }
-
-    // What was pasted before the question is no answer to it.
-    bool confirm(const std::string& what) {
-        if (keys_.drop_input()) tell_of_dropped_lines();
-        write_error(to_line(what) + ".\n");
-        const auto answer = editor_->read("Run it? (yes/no) ");
-        return answer && is_any_of(*answer, {"y", "yes"});
     }
 
     // Pasted lines after an open quote are the rest of a value, and no commands.

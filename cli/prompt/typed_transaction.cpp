@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "cli/connection/node_choice.hpp"
 #include "cli/pipe/known_command.hpp"
 #include "cli/prompt/made_reply.hpp"
 #include "cli/prompt/setting_commands.hpp"
@@ -46,46 +45,29 @@ void typed_transaction::queue(server_access& servers, word_span words) {
         typed_.push_back(request);
         return;
     }
-    if (servers.is_cluster() && implied_nodes(words) && !same_word(words[0], "PING")) {
-        throw std::invalid_argument{
-            request.encoded().name() +
-            " is for several nodes, but a transaction runs on one: run it by itself, or use --node"};
-    }
     if (changes_settings(words)) {
         throw std::invalid_argument{request.encoded().name() +
                                     " cannot be part of a transaction here: run it before MULTI"};
     }
+    check_node(servers, words);
     check_slot(servers, request.encoded().facts());
     check_arity(servers, words);
-    check_node(servers, words);
-    has_change_of_primary_ = has_change_of_primary_ || changes_primary(words[0]);
     queued_.add(request);
     typed_.push_back(request);
 }
 
 void typed_transaction::check_node(server_access& servers, word_span words) {
-    named_server* const home = servers.runner().home();
-    if (home == nullptr) return;
-    if (!home->keeps(words)) {
-        servers.runner().confirm_queued(words);
-        return;
-    }
-    if (session_ && watched_at_ != home->name().address) {
-        throw std::invalid_argument{std::string{words[0]} + " is for " + home->name().address.text() +
+    const auto node = servers.runner().required_node(words);
+    if (!node) return;
+    if (session_ && watched_at_ != node) {
+        throw std::invalid_argument{std::string{words[0]} + " is for " + node->text() +
                                     ", but WATCH has run on another node: run it by itself"};
     }
-    stays_home_ = true;
+    if (!at_named_) at_named_.emplace(servers.runner().servers().settings(), *node);
 }
 
-kept_connection* typed_transaction::kept_in(server_access& servers) const {
-    named_server* const home = stays_home_ ? servers.runner().home() : nullptr;
-    kept_connection* const kept = servers.runner().kept();
-    return kept == nullptr || (home != nullptr && (home->was_left() || home->role() != standing::primary)) ? nullptr
-                                                                                                           : kept;
-}
-
-client& typed_transaction::client_in(server_access& servers) const {
-    if (stays_home_) return servers.runner().home()->link().server();
+client& typed_transaction::client_in(server_access& servers) {
+    if (at_named_) return at_named_->server();
     return has_keys_ || database_ ? servers.routed() : servers.named();
 }
 
@@ -119,10 +101,10 @@ void typed_transaction::check_slot(server_access& servers, const command_facts& 
 }
 
 result<pipeline_result> typed_transaction::send(server_access& servers) {
-    if (!session_ && kept_in(servers) != nullptr) return kept_in(servers)->run(servers.routed(), queued_);
+    kept_connection* const kept = servers.runner().kept();
+    if (!session_ && kept != nullptr) return kept->run(servers.routed(), queued_);
     auto done = session_ ? session_->try_execute(queued_) : client_in(servers).try_execute(queued_);
-    if (kept_connection* const kept = servers.runner().kept(); kept != nullptr && (done || done.error().may_have_run()))
-        kept->note_write(done ? session_.get() : nullptr);
+    if (kept != nullptr && (done || done.error().may_have_run())) kept->note_write(done ? session_.get() : nullptr);
     if (!done && done.error() != errc::transaction_conflict) unwatch();
     return done;
 }
@@ -154,7 +136,7 @@ value typed_transaction::execute_as_typed(server_access& servers) {
     kept_connection* const kept = servers.runner().kept();
     try {
         constexpr std::array<std::string_view, 1> multi{"MULTI"};
-        if (!session_ && kept_in(servers) != nullptr) {
+        if (!session_ && kept != nullptr) {
             static_cast<void>(kept->run(servers.routed(), multi, raw("MULTI")).value());
             session_ = kept->current();
         } else {

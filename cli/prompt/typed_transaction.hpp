@@ -36,18 +36,16 @@ class typed_transaction {
     value execute(server_access& servers);
     /// That of the last SELECT among the commands.
     [[nodiscard]] std::optional<int> last_database() const { return database_; }
-    [[nodiscard]] bool has_change_of_primary() const { return has_change_of_primary_; }
 
   private:
     value execute_as_typed(server_access& servers);
-    /// nullptr: the transaction needs another connection.
-    [[nodiscard]] kept_connection* kept_in(server_access& servers) const;
     result<pipeline_result> send(server_access& servers);
-    [[nodiscard]] client& client_in(server_access& servers) const;
+    [[nodiscard]] client& client_in(server_access& servers);
     void check_node(server_access& servers, word_span words);
     void check_arity(server_access& servers, word_span words);
     void check_slot(server_access& servers, const command_facts& facts);
 
+    std::optional<node_link> at_named_;  // a command must run on the named node, and so must all
     std::shared_ptr<server_access> watching_;
     std::shared_ptr<session> session_;  // of watching_, or its kept_connection
     std::vector<command<value>> typed_;
@@ -56,9 +54,7 @@ class typed_transaction {
     std::map<std::string, std::optional<std::int64_t>> arities_;
     std::optional<std::uint16_t> slot_;
     std::optional<endpoint> watched_at_;
-    bool stays_home_ = false;  // a command must run on the named node, and so must all
     bool has_keys_ = false;
-    bool has_change_of_primary_ = false;
     bool is_open_ = false;
     bool is_spoiled_ = false;
 };

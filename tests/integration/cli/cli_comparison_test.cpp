@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "cli/common/split.hpp"
+#include "cli/connection/command_scope.hpp"
+#include "cli/connection/node_choice.hpp"
 #include "command_core/table.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/features.hpp"
@@ -27,15 +29,20 @@ namespace {
 using names = std::set<std::string>;
 using valkeyxx::cli::parts_of;
 
-// The commands in the second column of the rows that begin so.
-names documented(const std::string& start) {
-    names all;
-    for (const std::string& line : lines_of(VALKEYXX_DOCS "/cli.md")) {
-        if (!line.starts_with("| " + start)) continue;
-        for (const auto name : parts_of(parts_of(line, "|").at(1), ","))
-            all.emplace(name.substr(1, name.find_last_not_of(' ')));
-    }
-    return all;
+bool is_for_several_nodes(std::string_view name) {
+    return valkeyxx::cli::implied_nodes(parts_of(name, " ")).has_value();
+}
+
+bool is_administrative(std::string_view name) {
+    return valkeyxx::cli::concerns_one_node(parts_of(name, " ")) || is_for_several_nodes(name) || name == "SWAPDB";
+}
+
+// The options that the program needs beyond those of valkey-cli.
+arguments own_options(const std::string& name, const valkey_server& named) {
+    const bool is_cluster = named.insist({"INFO"}).text.find("cluster_enabled:1") != std::string::npos;
+    const auto placed = valkeyxx::cli::place_of(parts_of(name, " "), {.is_cluster = is_cluster, .named = endpoint{}});
+    if (placed.where != valkeyxx::cli::place::refused) return {"--deadline", "60s"};
+    return {"--deadline", "60s", "--node", named.address()};
 }
 
 // Commands that would end or rearrange the servers get arguments that these reject. The tests of changes run them.
@@ -84,24 +91,24 @@ std::string error_in(const program_result& expected, const program_result& actua
 class comparison {
   public:
     /// @param watched  the servers whose statistics tell who has got a command; of replicas, only the named one
-    comparison(const valkey_server& named, const std::vector<const valkey_server*>& watched)
-        : port_{std::to_string(named.port())} {
+    comparison(const valkey_server& named, const std::vector<const valkey_server*>& watched) : named_{&named} {
         for (const valkey_server* node : watched) watched_.emplace(node->address(), node->admin());
     }
 
     void compare_all() {
-        names chosen = documented("the ");
-        chosen.insert({"CLUSTER COUNTKEYSINSLOT", "CLUSTER GETKEYSINSLOT"});
-        ASSERT_GT(chosen.size(), 100U);
-        chosen.erase("PFSELFTEST");  // takes seconds
+        // PFSELFTEST takes seconds, and MEMORY USAGE has a key.
         for (const listed_command& listed : command_table()) {
-            if (chosen.contains(std::string{listed.name})) compare(std::string{listed.name}, example_of(listed));
+            if (listed.has_subcommands || listed.name == "PFSELFTEST" || listed.name == "MEMORY USAGE") continue;
+            if (is_administrative(listed.name)) compare(std::string{listed.name}, example_of(listed));
         }
     }
 
     void compare(const std::string& name, arguments words) {
+        static const names changing_connection{"CLIENT CACHING", "CLIENT CAPA",     "CLIENT IMPORT-SOURCE",
+                                               "CLIENT REPLY",   "CLIENT TRACKING", "CLUSTER SYNCSLOTS",
+                                               "REPLCONF"};
         SCOPED_TRACE(name);
-        if (refused_.contains(name)) {
+        if (changing_connection.contains(name)) {
             EXPECT_EQ(run(VALKEYXX_CLI, name, words).result.exit_code, 1);
             return;
         }
@@ -117,7 +124,7 @@ class comparison {
         names servers{};
     };
 
-    void expect_same(const std::string& name, const outcome& actual, const outcome& expected) const {
+    static void expect_same(const std::string& name, const outcome& actual, const outcome& expected) {
         // Two runs of these differ anyway.
         static const names changing{"BGREWRITEAOF",
                                     "CLIENT ID",
@@ -141,7 +148,8 @@ class comparison {
                                     "SLOWLOG LEN",
                                     "WAIT"};
         if (name == "PING" || actual.servers != expected.servers) {  // servers and sentinels send PING too
-            EXPECT_TRUE(moving_.contains(name)) << ::testing::PrintToString(actual.servers) << actual.result;
+            EXPECT_TRUE(is_for_several_nodes(name) || name.ends_with("KEYSINSLOT"))
+                << ::testing::PrintToString(actual.servers) << actual.result;
             EXPECT_TRUE(name == "PING" ? actual.result.out == expected.result.out : !actual.result.err.empty())
                 << actual.result;
             return;
@@ -157,6 +165,7 @@ class comparison {
     }
 
     outcome run(const std::string& program, const std::string& name, arguments words) {
+        const arguments options = program == VALKEYXX_CLI ? own_options(name, *named_) : arguments{};
         const bool resets = name == "CONFIG RESETSTAT";
         std::string counter = "cmdstat_" + lowered(resets ? "ECHO" : name) + ":";
         std::ranges::replace(counter, ' ', '|');
@@ -164,8 +173,8 @@ class comparison {
             node.second({"CONFIG", "RESETSTAT"});
             if (resets) node.second({"ECHO", "x"});
         }
-        if (program == VALKEYXX_CLI) words.insert(words.begin(), {"--deadline", "60s"});
-        words.insert(words.begin(), {program, "-e", "-h", "127.0.0.1", "-p", port_});
+        words.insert(words.begin(), options.begin(), options.end());
+        words.insert(words.begin(), {program, "-e", "-h", "127.0.0.1", "-p", std::to_string(named_->port())});
         outcome got{.result = run_program(words)};
         for (auto& [address, link] : watched_) {
             if ((link({"INFO", "commandstats"}).find(counter) == std::string::npos) == resets)
@@ -174,10 +183,8 @@ class comparison {
         return got;
     }
 
-    std::string port_;
+    const valkey_server* named_;
     std::map<std::string, admin> watched_;
-    names moving_ = documented("runs ");
-    names refused_ = documented("refused");
 };
 
 class cli_comparison : public ::testing::Test {
@@ -278,7 +285,7 @@ class change_record {
             SCOPED_TRACE(actual.name + ", step " + std::to_string(i));
             EXPECT_EQ(actual.result.out, expected.result.out);
             if (actual.has_reached == expected.has_reached) continue;
-            EXPECT_TRUE(documented("runs ").contains(actual.name));
+            EXPECT_EQ(actual.name, "SCRIPT LOAD");
             EXPECT_THAT(actual.result.err, ::testing::HasSubstr(" reached "));
         }
     }
@@ -286,11 +293,13 @@ class change_record {
   private:
     void run(const valkey_server& named, const std::vector<const valkey_server*>& others, const std::string& line) {
         arguments words = words_in(line);
-        const std::string name = documented("the ").contains(words[0]) ? words[0] : words[0] + " " + words.at(1);
+        const std::string name =
+            words[0] == "SENTINEL" ? "SENTINEL " + words.at(1) : encoded_command{parts_of(line, " ")}.name();
         std::string counter = "cmdstat_" + lowered(name) + ":";
         std::ranges::replace(counter, ' ', '|');
         if (in_lower_case_) std::ranges::transform(words, words.begin(), lowered);
-        if (program_ == VALKEYXX_CLI) words.insert(words.begin(), {"--deadline", "60s"});
+        const arguments options = program_ == VALKEYXX_CLI ? own_options(name, named) : arguments{};
+        words.insert(words.begin(), options.begin(), options.end());
         words.insert(words.begin(), {program_, "-e", "-h", "127.0.0.1", "-p", std::to_string(named.port())});
         for (const valkey_server* other : others) other->insist({"CONFIG", "RESETSTAT"});
         entry& made = entries_.emplace_back(entry{name, run_program(words), {}});

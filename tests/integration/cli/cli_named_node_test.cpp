@@ -87,7 +87,7 @@ TEST_F(cli_named_node, gets_commands_for_all_nodes_whatever_it_announces) {
         EXPECT_EQ(parsed(all.out),
                   (json{{named().address(), pair().id_of(named())}, {other().address(), pair().id_of(other())}}));
         EXPECT_EQ(all.err, "valkeyxx: CLUSTER MYID reached 2 of 2 nodes\n");
-        EXPECT_EQ(run({"CONFIG", "SET", "cluster-announce-port", "0"}).out, "OK\n");
+        EXPECT_EQ(run({"--all-nodes", "CONFIG", "SET", "cluster-announce-port", "0"}).exit_code, 0);
         EXPECT_TRUE(lists_itself_at(named().address()));
     }
 }
@@ -207,7 +207,7 @@ TEST(cli_named_replica, of_a_cluster_answers_reads_and_is_reported_when_it_has_f
     auto& replica = cluster.replica(0);
     expect_reads_at(cluster.url(), replica);
     const temp_dir folder;
-    std::ofstream{folder.file("commands")} << "LASTSAVE\nCONFIG SET hz 10\n";
+    std::ofstream{folder.file("commands")} << "LASTSAVE\nSCRIPT LOAD return\n";
     const arguments pipe{"pipe", folder.file("commands")};
     EXPECT_EQ(at(replica, pipe).exit_code, 0);
     EXPECT_EQ(at(replica, {"SCAN", "0"}), success("0\nk\n"));
@@ -220,11 +220,13 @@ TEST(cli_named_replica, of_a_cluster_answers_reads_and_is_reported_when_it_has_f
                std::string::npos;
     });
     for (const arguments& words :
-         {arguments{"--all-nodes", "PING"}, {"CONFIG", "SET", "maxclients", "500"}, {"SCRIPT", "FLUSH"}, pipe}) {
-        expect_in(at(primary, words).err, " reached 1 of 2 nodes\nvalkeyxx: not reached: " + replica.address() + ": ");
+         {arguments{"--all-nodes", "CONFIG", "SET", "hz", "11"}, {"SCRIPT", "LOAD", "return"}, pipe}) {
+        const auto done = at(primary, words);
+        EXPECT_EQ(done.exit_code, 1) << words[0];
+        expect_in(done.err, " reached 1 of 2 nodes\nvalkeyxx: not reached: " + replica.address() + ": ");
     }
     expect_in(at(primary, {"--all-replicas", "--json", "PING"}).err, "PING reached 0 of 1 replicas\n");
-    EXPECT_EQ(at(primary, {"DBSIZE"}).err, "valkeyxx: DBSIZE reached 1 of 1 primaries\n");
+    EXPECT_EQ(at(primary, {"DBSIZE"}), success("1\n", "DBSIZE reached 1 of 1 primaries"));
 }
 
 TEST(cli_named_sentinel, is_no_primary_in_the_topology) {

@@ -130,24 +130,6 @@ TEST_F(cli_wait, keeps_failing_at_the_prompt_after_the_connection_of_a_write_was
     }
 }
 
-TEST_F(cli_wait, fails_after_a_write_on_a_named_server_that_had_redirected) {
-    valkey_server named;
-    named.wait();
-    if (named.admin().call({"CLIENT", "CAPA", "redirect"}).is_error()) GTEST_SKIP() << "the server does not redirect";
-    valkey_server former;
-    former.wait();
-    former.admin()({"SET", "text", "v"});
-    named.admin()({"REPLICAOF", "127.0.0.1", std::to_string(former.port())});
-    poll_until("the link", [&] { return named.replication().is_linked; });
-    terminal_program user{{VALKEYXX_CLI, "--url", url_of(named.port()) + "?command_timeout=30s"}};
-    user.await("> ");
-    EXPECT_THAT(enter(user, "LPUSH text x"), HasSubstr("WRONGTYPE")) << "redirected, but no write";
-    named.admin()({"REPLICAOF", "NO", "ONE"});
-    enter(user, R"lua(EVAL "return redis.call('SET', 'a', 1)" 0)lua");
-    EXPECT_EQ(named.admin()({"GET", "a"}), "1");
-    EXPECT_THAT(enter(user, "WAIT 1 50"), HasSubstr("their connection has ended"));
-}
-
 TEST_F(cli_wait, a_write_is_not_sent_again_if_its_primary_is_demoted_before_the_confirmation) {
     valkey_server alone;
     alone.wait();
@@ -183,21 +165,6 @@ TEST_F(cli_wait, a_command_is_not_sent_again_after_client_unblock) {
     await_blocked_client(primary);
     EXPECT_EQ(primary.admin()({"CLIENT", "UNBLOCK", std::to_string(id), "ERROR"}), "1");
     EXPECT_THAT(user.await("> "), HasSubstr("UNBLOCKED"));
-}
-
-TEST_F(cli_wait, a_write_is_sent_again_if_the_server_has_refused_it) {
-    valkey_server demoted;
-    demoted.wait();
-    if (demoted.admin().call({"CLIENT", "CAPA", "redirect"}).is_error()) GTEST_SKIP() << "the server does not redirect";
-    valkey_server next;
-    next.wait();
-    terminal_program user{{VALKEYXX_CLI, "--url", url_of(demoted.port()) + "?command_timeout=30s"}};
-    user.await("> ");
-    enter(user, "GET n");
-    demoted.admin()({"REPLICAOF", "127.0.0.1", std::to_string(next.port())});
-    poll_until("the link", [&] { return demoted.replication().is_linked; });
-    EXPECT_THAT(enter(user, "INCR n"), HasSubstr("(integer) 1"));
-    EXPECT_EQ(next.admin()({"GET", "n"}), "1");
 }
 
 TEST_F(cli_wait, is_refused_by_pipe_and_with_exactly_once) {
