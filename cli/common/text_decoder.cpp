@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cctype>
 #include <cerrno>
 #include <cstring>
 
@@ -16,6 +17,7 @@ std::size_t text_decoder::to_utf8(std::span<char> buffer, std::size_t count, boo
     if (has_flaw()) return 0;
     std::copy_n(buffer.data(), count, waiting_.data() + waiting_size_);
     waiting_size_ += count;
+    look_for_narrow_text({buffer.data(), count});
     if (state_ == state::before_mark) {
         const std::string_view first{waiting_.data(), waiting_size_};
         if (!is_last && base::may_become_wide_mark(first)) return 0;
@@ -31,11 +33,21 @@ std::size_t text_decoder::to_utf8(std::span<char> buffer, std::size_t count, boo
     if (has_stopped && errno != EINVAL) {  // which stands for an incomplete character
         state_ = state::invalid;
         waiting_size_ = 0;
-    } else if (has_stopped && is_last) {
-        state_ = state::cut_off;
+    } else if (is_last && (has_stopped || ends_narrow_)) {
+        state_ = ends_narrow_ ? state::appended : state::cut_off;
     }
     std::memmove(waiting_.data(), from, waiting_size_);
     return buffer.size() - room;
+}
+
+// Appended UTF-8 is valid UTF-16, mostly Chinese, without a line end. Real text rarely has such bytes after its last
+// character of ASCII, and never if it ends with a line end.
+void text_decoder::look_for_narrow_text(std::string_view input) noexcept {
+    for (const char c : input) {
+        const auto byte = static_cast<unsigned char>(c);
+        ends_narrow_ = c != 0 && (ends_narrow_ || (letters_ >= 3 && byte < 0x80 && std::isspace(byte) != 0));
+        letters_ = byte < 0x80 && std::isalpha(byte) != 0 ? letters_ + 1 : 0;
+    }
 }
 
 void text_decoder::begin(std::string_view first) noexcept {
@@ -68,6 +80,10 @@ std::uint64_t text_decoder::size_in_input(std::string_view utf8) const noexcept 
 std::string text_decoder::flaw() const {
     const std::string encoding = mark_->encoding;
     if (state_ == state::unsupported) return "this system cannot convert " + encoding + "; save the file as UTF-8";
+    if (state_ == state::appended) {
+        return "UTF-8 seems to be appended to this " + encoding +
+               "; save all of it in one encoding, or else add a line end at its end";
+    }
     if (state_ == state::cut_off) {
         return "the input ends within a character of " + encoding +
                "; get a complete copy, or remove what was appended in another encoding";

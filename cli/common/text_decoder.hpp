@@ -39,15 +39,18 @@ class text_decoder {
     [[nodiscard]] std::string flaw() const;
 
   private:
-    enum class state : std::uint8_t { before_mark, unchanged, converting, invalid, cut_off, unsupported };
+    enum class state : std::uint8_t { before_mark, unchanged, converting, invalid, cut_off, appended, unsupported };
     struct closer {
         void operator()(iconv_t converter) const noexcept { ::iconv_close(converter); }
     };
 
     void begin(std::string_view first) noexcept;
+    void look_for_narrow_text(std::string_view input) noexcept;
 
     std::array<char, least_room / 2> waiting_{};  // two bytes of it take at most three in UTF-8
     std::size_t waiting_size_ = 0;
+    std::size_t letters_ = 0;   // the input ends with so many bytes that are letters in ASCII
+    bool ends_narrow_ = false;  // a word in ASCII has followed its last zero byte
     state state_ = state::before_mark;
     const base::byte_order_mark* mark_ = nullptr;
     std::unique_ptr<std::remove_pointer_t<iconv_t>, closer> converter_;

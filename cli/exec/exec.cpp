@@ -41,8 +41,16 @@ void check_words(const std::vector<std::string>& words) {
     }
 }
 
-std::string bytes_of_stdin() {
+// Whether the argument at this place is the source of a script or of a library of functions.
+bool is_source(const std::vector<std::string>& words, std::size_t place) {
+    const auto is = [&words](std::size_t at, std::string_view name) { return same_word(words[at], name); };
+    if (place < 2) return place == 1 && (is(0, "EVAL") || is(0, "EVAL_RO"));
+    return (is(0, "SCRIPT") || is(0, "FUNCTION")) && is(1, "LOAD");
+}
+
+std::string argument_from_stdin(const std::vector<std::string>& words, std::size_t place) {
     pipe_input input{"-"};
+    if (is_source(words, place)) return read_text(input);
     std::string all;
     std::array<char, 65'536> part{};
     while (const std::size_t count = input.read_now(part)) all.append(part.data(), count);
@@ -61,7 +69,19 @@ std::vector<std::string> eval_words(const std::string& file, std::vector<std::st
     return words;
 }
 
-int run_and_report(command_runner& runner, std::span<const std::string_view> command) {
+// The error of a script of --eval. Its keys cannot be split among nodes, but some may have been meant as arguments.
+std::string eval_failure(const error& why, std::span<const std::string_view> command) {
+    std::string text = why.message();
+    constexpr std::string_view splitting = ", or use across_slots to send one command for each";
+    if (const auto at = text.find(splitting); at != std::string::npos) text.erase(at, splitting.size());
+    const bool has_only_keys = command.size() > 3 && command[2] == std::to_string(command.size() - 3);
+    const bool may_lack_arguments = why == errc::server_error && command[1].find("ARGV") != std::string_view::npos;
+    if (has_only_keys && (why == errc::cross_slot || why.server_code() == "CROSSSLOT" || may_lack_arguments))
+        text += "; --eval has taken all words as keys: put a comma with spaces before arguments, as in KEY , ARG";
+    return text;
+}
+
+int run_and_report(command_runner& runner, std::span<const std::string_view> command, bool is_eval) {
     try {
         return runner.run(command);
     } catch (const std::invalid_argument& wrong) {
@@ -74,9 +94,11 @@ int run_and_report(command_runner& runner, std::span<const std::string_view> com
                 ": it changes a connection, which ends with the command; use an option such as -n, -a or -3, or give "
                 "several commands at the prompt or as lines of stdin"};
         }
+        const auto text = without_urls(is_eval ? eval_failure(failure.error(), command) : failure.what());
         // Another run would fail in the same way.
-        if (why == errc::invalid_argument || why == errc::cross_slot || why == errc::authentication_failed) throw;
-        complain(without_urls(failure.what()));
+        if (why == errc::cross_slot) throw std::runtime_error{text};
+        if (why == errc::invalid_argument || why == errc::authentication_failed) throw;
+        complain(text);
         return 1;
     }
 }
@@ -113,11 +135,11 @@ std::vector<std::string> exec::command_words() const {
     }
     if (app_.count("--eval") != 0) line = eval_words(script_file_, std::move(line));
     check_words(line);
-    if (last_from_stdin_) line.push_back(bytes_of_stdin());
+    if (last_from_stdin_) line.push_back(argument_from_stdin(line, line.size()));
     if (!tag_from_stdin_.empty()) {
         const auto place = std::find(line.begin(), line.end(), tag_from_stdin_);
         if (place == line.end()) throw CLI::ValidationError{"-X: there is no argument " + tag_from_stdin_};
-        *place = bytes_of_stdin();
+        *place = argument_from_stdin(line, static_cast<std::size_t>(place - line.begin()));
     }
     return line;
 }
@@ -131,7 +153,7 @@ int exec::run() const {
     int exit_code = 0;
     for (std::int64_t done = 0; done != runs_ && (exit_code == 0 || !options_.stops_at_error()); ++done) {
         if (done != 0) std::this_thread::sleep_for(pause);
-        exit_code = std::max(exit_code, run_and_report(runner, command));
+        exit_code = std::max(exit_code, run_and_report(runner, command, !script_file_.empty()));
     }
     return exit_code;
 }

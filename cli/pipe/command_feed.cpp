@@ -28,12 +28,7 @@ std::optional<command<void>> command_feed::next() {
     for (;;) {
         switch (reader_.next()) {
             case command_reader::status::command:
-                words_ = expiries_.pass(++count_, reader_.words());
-                is_chosen_ = chooses_ && chooses_(words_);
-                holds_ = is_chosen_ || must_wait_its_turn();
-                if (holds_) return std::nullopt;
-                under_way_.push_back(last());
-                return with_documented_reach(raw<void>(words_), words_[0]);
+                return pass_on();
             case command_reader::status::more:
                 if (!refill()) return std::nullopt;
                 break;
@@ -60,16 +55,28 @@ command_feed::given command_feed::take_unsent() {
     return first;
 }
 
-bool command_feed::must_wait_its_turn() const {
-    return role_of(reader_.words()) != command_role::plain || reader_.end().byte - reader_.begin().byte > large;
+std::optional<command<void>> command_feed::pass_on() {
+    ++count_;
+    const auto at = reader_.begin();
+    const bool is_plain = role_of(reader_.words()) == command_role::plain;
+    const placement placed = is_plain ? rule_(reader_.words()) : placement{};
+    if (placed.where != place::refused) words_ = expiries_.pass(at.line, reader_.words());
+    if (const auto& why = placed.where == place::refused ? placed.refusal : expiries_.refusal(); !why.empty()) {
+        stop(at, input_.name() + ": line " + std::to_string(at.line) + ": " + why);
+        return std::nullopt;
+    }
+    where_ = placed.where;
+    holds_ = !is_plain || where_ != place::usual || reader_.end().byte - at.byte > large;
+    if (holds_) return std::nullopt;
+    under_way_.push_back(last());
+    return with_documented_reach(raw<void>(words_), words_[0]);
 }
 
 std::optional<command_feed::held> command_feed::take_held() {
     if (!std::exchange(holds_, false)) return std::nullopt;
     filling_since_.reset();
-    held one{.at = last(), .role = role_of(reader_.words())};
+    held one{.at = last(), .role = role_of(reader_.words()), .where = where_};
     one.has_known_arguments = has_known_arguments(reader_.words());
-    if (is_chosen_) one.for_one_node.assign(words_.begin(), words_.end());
     if (one.role == command_role::select) one.database = selected_database(reader_.words());
     if (words_.data() != reader_.words().data()) {  // not all of them are in the reader's memory
         one.to_send = with_documented_reach(raw<void>(words_), words_[0]);
@@ -81,8 +88,9 @@ std::optional<command_feed::held> command_feed::take_held() {
     return one;
 }
 
-void command_feed::stop(std::string why) {
-    failure_ = std::move(why);
+void command_feed::stop(command_reader::position before, std::string why) {
+    left_at_ = before.byte;
+    if (failure_.empty()) failure_ = std::move(why);
     over_ = true;
 }
 

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,6 +14,7 @@
 
 #include "cli/common/pipe_input.hpp"
 #include "cli/common/signal_wait.hpp"
+#include "cli/connection/command_scope.hpp"
 #include "cli/pipe/command_reader.hpp"
 #include "cli/pipe/command_role.hpp"
 #include "cli/pipe/expiry_guard.hpp"
@@ -29,14 +29,15 @@ class command_feed {
         command_reader::position begin;
         std::uint64_t end;  ///< offset in the input where it ends
     };
-    /// A command that must wait until nothing is in flight: it affects the commands after it, or needs much memory.
+    /// A command that must wait until nothing is in flight: it affects the commands after it, needs much memory, or is
+    /// for certain nodes.
     struct held {
         given at;
         command_role role;
         bool has_known_arguments = true;
-        std::optional<int> database{};            ///< of SELECT
-        std::optional<command<void>> to_send{};   ///< if it is a plain command
-        std::vector<std::string> for_one_node{};  ///< its words, if the function of hold_if() has chosen it
+        std::optional<int> database{};           ///< of SELECT
+        std::optional<command<void>> to_send{};  ///< if it is a plain command
+        place where = place::usual;
     };
 
     /// All references must outlive this object.
@@ -45,10 +46,8 @@ class command_feed {
                  std::function<command_reader::limits()> ask)
         : input_{input}, signals_{signals}, expiries_{expiries}, reader_{{}, std::move(ask)} {}
 
-    /// Also holds back the plain commands that must not go to whichever node a client chooses.
-    void hold_if(std::function<bool(std::span<const std::string_view>)> is_for_one_node) {
-        chooses_ = std::move(is_for_one_node);
-    }
+    /// Call this before next(). The feed stops before a plain command that `rule` refuses.
+    void place_by(std::function<placement(std::span<const std::string_view>)> rule) { rule_ = std::move(rule); }
 
     /// nullopt: there is no command for now, call take_held() and then wait(). While commands are in flight, this
     /// returns after about 100 ms, however slowly input arrives, so that their replies are read in time.
@@ -62,22 +61,25 @@ class command_feed {
     /// Waits for more input. Returns false if there will be none, or no more is wanted. Requires that nothing is in
     /// flight.
     bool wait();
-    /// Provides no further commands. `why` becomes the failure.
-    void stop(std::string why);
+    /// Provides no further commands. `why` becomes the failure, unless there is one.
+    /// @param before  the first command that was not sent
+    void stop(command_reader::position before, std::string why);
+    /// Call this when all commands so far have run.
+    void settle() { expiries_.settle(); }
 
     [[nodiscard]] const pipe_input& input() const noexcept { return input_; }
     [[nodiscard]] bool interrupted() const noexcept { return interrupted_; }
     /// Why a part of the input could not be passed on, as a sentence; empty if all of it was.
     [[nodiscard]] const std::string& failure() const noexcept { return failure_; }
     /// See command_reader.
-    [[nodiscard]] std::map<line_doubt, std::uint64_t> doubts() const { return reader_.doubts(); }
-    /// The offset in the input up to which all commands were passed on.
-    [[nodiscard]] std::uint64_t bytes() const noexcept { return reader_.end().byte; }
+    [[nodiscard]] const line_doubts& doubts() const noexcept { return reader_.doubts(); }
+    /// The offset in the input up to which all commands were sent.
+    [[nodiscard]] std::uint64_t bytes() const noexcept { return left_at_.value_or(reader_.end().byte); }
     /// The command that was read last.
     [[nodiscard]] given last() const noexcept { return {count_, reader_.begin(), reader_.end().byte}; }
 
   private:
-    bool must_wait_its_turn() const;
+    std::optional<command<void>> pass_on();
     bool refill();
     bool read();
     bool look_for_signals();
@@ -91,11 +93,12 @@ class command_feed {
     std::uint64_t count_ = 0;
     std::optional<signal_wait::clock::time_point> filling_since_{};  // since the last outcome
     bool holds_ = false;                                             // next() holds back the reader's last command
-    std::function<bool(std::span<const std::string_view>)> chooses_{};
-    bool is_chosen_ = false;
+    std::function<placement(std::span<const std::string_view>)> rule_{};
+    place where_ = place::usual;  // of the reader's last command
     bool over_ = false;
     bool interrupted_ = false;
     std::string failure_{};
+    std::optional<std::uint64_t> left_at_{};
 };
 
 }  // namespace valkeyxx::cli

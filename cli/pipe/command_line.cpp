@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <charconv>
 #include <utility>
 
+#include "base/byte_order_mark.hpp"
 #include "base/hex.hpp"
+#include "cli/pipe/line_doubt.hpp"
 
 namespace valkeyxx::cli {
 
@@ -27,28 +31,28 @@ constexpr auto marks = [] {
     return all;
 }();
 
-int hex_value(char c) noexcept {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
-
-char escaped(char c) noexcept {
-    switch (c) {
-        case 'n':
-            return '\n';
-        case 'r':
-            return '\r';
-        case 't':
-            return '\t';
-        case 'a':
-            return '\a';
-        case 'b':
-            return '\b';
-        default:
-            return c;
+// Reads the escape at `p`, which has at least two bytes. valkey-cli drops a backslash before any other letter or digit,
+// which damages "D:\data" and JSON's "\u00eb".
+std::optional<line_flaw> unescape(char*& p, const char* end, char& to) {
+    constexpr std::string_view letters = "nrtab";
+    constexpr std::string_view meanings = "\n\r\t\a\b";
+    const char c = p[1];
+    unsigned char byte = 0;
+    if (c == 'x' && end - p > 3 && std::from_chars(p + 2, p + 4, byte, 16).ptr == p + 4) {
+        to = static_cast<char>(byte);
+        p += 4;
+        return std::nullopt;
     }
+    const auto known = letters.find(c);
+    const auto code = static_cast<unsigned char>(c);
+    if (known == std::string_view::npos && (code >= 0x80 || std::isalnum(code) != 0)) {
+        return line_flaw{p, "a backslash before " + shown_byte(c) +
+                                R"( is no escape: write \\ for a backslash, \xHH for a byte, and other characters as )"
+                                "they are"};
+    }
+    to = known == std::string_view::npos ? c : meanings[known];
+    p += 2;
+    return std::nullopt;
 }
 
 // Reads a quotation. `p` is at the opening quote, and moves to the byte after the closing one.
@@ -60,16 +64,11 @@ std::optional<line_flaw> unquote(char*& p, char* end, char*& to) {
             ++p;
             if (p == end || is_space(*p)) return std::nullopt;
             if (*p == quote) return line_flaw{p - 1, "a quote within quotes needs a backslash before it"};
+            if (std::string_view{p, end}.starts_with(base::utf8_mark)) return line_flaw{p, mark_within_line};
             return line_flaw{p, "the closing quote is followed by " + shown_byte(*p) + ", not by a space"};
         }
         if (*p == '\\' && end - p > 1 && (quote == '"' || p[1] == quote)) {
-            if (p[1] == 'x' && end - p > 3 && hex_value(p[2]) >= 0 && hex_value(p[3]) >= 0) {
-                *to++ = static_cast<char>(hex_value(p[2]) * 16 + hex_value(p[3]));
-                p += 4;
-            } else {
-                *to++ = escaped(p[1]);
-                p += 2;
-            }
+            if (auto flaw = unescape(p, end, *to++)) return flaw;
         } else {
             *to++ = *p++;
         }
@@ -77,18 +76,31 @@ std::optional<line_flaw> unquote(char*& p, char* end, char*& to) {
     return line_flaw{open, "this quote is not closed"};
 }
 
+// Whether the word closes a quotation that an earlier word has `opened`, which would be sent as several arguments.
+bool ends_typographic_quotation(std::string_view word, const char*& opened) noexcept {
+    const bool opens = is_typographic_quote(word);
+    const bool closes = word.size() >= 3 && is_typographic_quote(word.substr(word.size() - 3));
+    if (opens && closes && word.size() > 3) return false;
+    if (closes && opened != nullptr) return true;
+    if (opens) opened = word.data();
+    return false;
+}
+
 std::optional<line_flaw> split_words(char* p, char* end, std::vector<std::string_view>& words) {
+    const char* opened = nullptr;
     for (;;) {
         p = std::find_if_not(p, end, is_space);
         if (p == end) return std::nullopt;
         char* const begin = p;
+        for (; p != end && !ends_word(*p) && *p != '"' && *p != '\''; ++p) {
+            if (*p == base::utf8_mark[0] && std::string_view{p, end}.starts_with(base::utf8_mark))
+                return line_flaw{p, mark_within_line};
+        }
         char* to = p;
-        while (p != end && !ends_word(*p)) {
-            if (*p == '"' || *p == '\'') {
-                if (auto flaw = unquote(p, end, to)) return flaw;
-                break;
-            }
-            *to++ = *p++;
+        if (p != end && !ends_word(*p)) {
+            if (auto flaw = unquote(p, end, to)) return flaw;
+        } else if (ends_typographic_quotation({begin, p}, opened)) {
+            return line_flaw{opened, R"(typographic quotes do not keep words together: use "straight quotes")"};
         }
         words.emplace_back(begin, static_cast<std::size_t>(to - begin));
     }

@@ -32,6 +32,10 @@ struct line_flaw {
     std::string what;
 };
 
+/// The flaw of a line with a byte-order mark outside of quotes.
+inline constexpr const char* mark_within_line =
+    R"(this line has a byte-order mark: if files were joined, add a line end before it; in a value, put it in "quotes")";
+
 /// Adds the words between `begin` and `end` to `words`. A spreadsheet may have put the whole line in quotes. Words are
 /// unquoted in place, since they are never longer than their quoted form.
 std::optional<line_flaw> split_line(char* begin, char* end, std::vector<std::string_view>& words);

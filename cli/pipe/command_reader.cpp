@@ -110,13 +110,9 @@ command_reader::status command_reader::next() {
         if (from_ == filled_) break;
         begin_ = end();
         const auto found = buffer_.get()[from_] == '*' ? read_array() : read_line();
-        if (found == status::more && !broken_) {
-            if (decoder_.has_flaw()) break;
-            if (ended_) wrong(begin_, "the input ends within this command");
-        }
-        if (broken_) break;
-        if (found == status::more || !words_.empty()) return found;
-        // An empty line, or a comment.
+        if (found == status::more && decoder_.has_flaw()) break;
+        if (found == status::more && ended_) return wrong(begin_, "the input ends within this command");
+        if (found != status::command || !words_.empty()) return found;  // else an empty line, or a comment
     }
     if (!broken_ && decoder_.has_flaw()) wrong(place(filled_), decoder_.flaw());
     if (broken_) return status::malformed;
@@ -124,15 +120,10 @@ command_reader::status command_reader::next() {
 }
 
 command_reader::status command_reader::read_array() {
-    if (!count_) {
-        count_ = read_number('*', &limits::words, "words");
-        if (!count_) return status::more;
-        if (*count_ == 0) wrong(begin_, "this command is empty");
-    }
-    while (!broken_ && pieces_.size() < *count_) {
-        if (!read_word()) return status::more;
-    }
-    if (broken_) return status::malformed;
+    auto found = count_ ? status::command : read_number('*', &limits::words, count_);
+    if (count_ == 0U) return wrong(begin_, "this command is empty");
+    while (found == status::command && pieces_.size() < *count_) found = read_word();
+    if (found != status::command) return found;
     doubts_.pass_array();
     const char* const begin = buffer_.get() + from_;
     for (const auto& [at, size] : pieces_) words_.emplace_back(begin + at, size);
@@ -143,10 +134,11 @@ command_reader::status command_reader::read_array() {
     return status::command;
 }
 
-// The number in a line such as "$3\r\n"; nullopt if the line is incomplete or invalid.
-std::optional<std::size_t> command_reader::read_number(char mark, std::size_t limits::*most, std::string_view of_what) {
+// Reads a line such as "$3\r\n".
+command_reader::status command_reader::read_number(char mark, std::size_t limits::*most,
+                                                   std::optional<std::size_t>& into) {
     const auto text = rest();
-    if (text.empty()) return std::nullopt;
+    if (text.empty()) return status::more;
     if (text[0] != mark) return wrong(place(at_), std::string{"expected '"} + mark + "', found " + shown_byte(text[0]));
     if (has_changed_end(text.substr(0, longest_number))) {
         return wrong(place(at_), std::string{"expected CR LF after '"} + mark +
@@ -154,18 +146,15 @@ std::optional<std::size_t> command_reader::read_number(char mark, std::size_t li
                                      "arrays");
     }
     const auto line_end = text.substr(0, longest_number).find('\n');
-    if (line_end == std::string_view::npos && text.size() < longest_number) return std::nullopt;
+    if (line_end == std::string_view::npos && text.size() < longest_number) return status::more;
 
     std::size_t number = 0;
     const char* const last = text.data() + std::min(line_end, text.size());
     const auto [end, failure] = std::from_chars(text.data() + 1, last, number);
     if (failure == std::errc::result_out_of_range || (failure == std::errc{} && exceeds(number, most))) {
-        return wrong(place(at_), std::string{text.substr(1, static_cast<std::size_t>(end - text.data()) - 1)}
-                                     .append(" ")
-                                     .append(of_what)
-                                     .append(" exceed the limit of ")
-                                     .append(std::to_string(limits_.*most))
-                                     .append(mark == '$' ? " (proto-max-bulk-len of the server)" : ""));
+        return wrong(place(at_), std::string{text.data() + 1, end} + (mark == '$' ? " bytes" : " words") +
+                                     " exceed the limit of " + std::to_string(limits_.*most) +
+                                     (mark == '$' ? " (proto-max-bulk-len of the server)" : ""));
     }
     if (failure != std::errc{} || line_end == std::string_view::npos || last - end != 1 || *end != '\r') {
         if (text.substr(0, std::min(line_end, longest_number)).find('\0') != std::string_view::npos)
@@ -173,78 +162,68 @@ std::optional<std::size_t> command_reader::read_number(char mark, std::size_t li
         return wrong(place(at_), std::string{"expected a number and CR LF after '"} + mark + "'");
     }
     at_ += line_end + 1;
-    return number;
+    into = number;
+    return status::command;
 }
 
-bool command_reader::read_word() {
+command_reader::status command_reader::read_word() {
     if (!size_) {
-        size_ = read_number('$', &limits::word_bytes, "bytes");
-        if (!size_) return false;
-        if (exceeds(at_ - from_ + *size_ + 2, &limits::command_bytes)) {
-            wrong(begin_, "this command is longer than " + std::to_string(limits_.command_bytes) + " bytes");
-            return false;
-        }
+        if (const auto found = read_number('$', &limits::word_bytes, size_); !size_) return found;
+        if (exceeds(at_ - from_ + *size_ + 2, &limits::command_bytes))
+            return wrong(begin_, "this command is longer than " + std::to_string(limits_.command_bytes) + " bytes");
     }
     const auto text = rest();
-    if (text.size() < *size_ + 2) return false;
+    if (text.size() < *size_ + 2) return status::more;
     if (text.substr(*size_, 2) != "\r\n") {
-        wrong(place(at_ + *size_), "expected CR LF after a word of " + std::to_string(*size_) +
-                                       " bytes: the file may have been edited or converted as text");
-        return false;
+        return wrong(place(at_ + *size_), "expected CR LF after a word of " + std::to_string(*size_) +
+                                              " bytes: the file may have been edited or converted as text");
     }
     pieces_.emplace_back(at_ - from_, *size_);
     at_ += *size_ + 2;
     size_.reset();
-    return true;
+    return status::command;
 }
 
 command_reader::status command_reader::read_line() {
     if (line_ == 1 && is_snapshot({buffer_.get() + from_, filled_ - from_})) {
-        wrong(
+        return wrong(
             begin_,
             "this is a snapshot (RDB), which has data instead of commands: to load it, start a server whose dbfilename "
             "is this file");
-        return status::malformed;
     }
     std::size_t at = at_ - from_;
     const auto line_end = line_end_.find({buffer_.get() + from_, filled_ - from_}, at, ended_);
     at_ = from_ + at;
-    if (exceeds(at, &limits::command_bytes)) {
-        wrong(begin_, "this line is longer than " + std::to_string(limits_.command_bytes) + " bytes");
-        return status::malformed;
-    }
+    if (exceeds(at, &limits::command_bytes))
+        return wrong(begin_, "this line is longer than " + std::to_string(limits_.command_bytes) + " bytes");
     if (!line_end && (!ended_ || decoder_.has_flaw())) return status::more;
-    if (const auto zero = std::string_view{buffer_.get() + from_, at}.find('\0'); zero != std::string_view::npos) {
-        wrong(place(from_ + zero),
-              std::string{"this line "} + base::has_zero_bytes + R"(; in a value, write such a byte as "\x00")");
-        return status::malformed;
-    }
     const auto size = size_in_input(from_, at_ + line_end.value_or(0));  // before it is unquoted in place
-    if (!line_end_.take_comment() && !split()) return status::malformed;
+    if (split({buffer_.get() + from_, at}) == status::malformed) return status::malformed;
     if (line_end) ++line_;
     from_ = at_ += line_end.value_or(0);
     done_ += size;
     return status::command;
 }
 
-bool command_reader::split() {
-    doubts_.look_at({buffer_.get() + from_, at_ - from_}, line_);  // before it is unquoted in place
-    if (auto flaw = split_line(buffer_.get() + from_, buffer_.get() + at_, words_)) {
-        wrong(in_line(flaw->at), std::move(flaw->what));
-        return false;
+command_reader::status command_reader::split(std::string_view line) {
+    if (const auto zero = line.find('\0'); zero != std::string_view::npos) {
+        return wrong(place(from_ + zero),
+                     std::string{"this line "} + base::has_zero_bytes + R"(; in a value, write such a byte as "\x00")");
     }
+    if (line_end_.take_comment()) {
+        const auto mark = line.find(base::utf8_mark);  // the comment would hide the first line of the next file
+        return mark == std::string_view::npos ? status::command : wrong(place(from_ + mark), mark_within_line);
+    }
+    doubts_.look_at(line, line_);  // before it is unquoted in place
+    if (auto flaw = split_line(buffer_.get() + from_, buffer_.get() + at_, words_))
+        return wrong(in_line(flaw->at), std::move(flaw->what));
     for (std::size_t i = 0; i < words_.size(); ++i) {
         const auto at = in_line(words_[i].data());
-        if (exceeds(words_[i].size(), &limits::word_bytes)) {
-            wrong(at, "this word is longer than " + std::to_string(limits_.word_bytes) + " bytes");
-            return false;
-        }
-        if (i == limits_.words) {
-            wrong(at, "this line has more than " + std::to_string(limits_.words) + " words");
-            return false;
-        }
+        if (exceeds(words_[i].size(), &limits::word_bytes))
+            return wrong(at, "this word is longer than " + std::to_string(limits_.word_bytes) + " bytes");
+        if (i == limits_.words) return wrong(at, "this line has more than " + std::to_string(limits_.words) + " words");
     }
-    return true;
+    return status::command;
 }
 
 void command_reader::finish() noexcept {
@@ -256,11 +235,11 @@ std::uint64_t command_reader::size_in_input(std::size_t from, std::size_t to) co
     return decoder_.size_in_input({buffer_.get() + from, to - from});
 }
 
-std::optional<std::size_t> command_reader::wrong(position at, std::string what) {
+command_reader::status command_reader::wrong(position at, std::string what) {
     broken_ = true;
     words_.clear();
     flaw_ = {.at = at, .what = std::move(what)};
-    return std::nullopt;
+    return status::malformed;
 }
 
 command_reader::position command_reader::place(std::size_t at) const {

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,9 +22,9 @@ namespace valkeyxx::cli {
 
 /// A command that begins with '*' is a RESP array of strings. Anything else is a line, which ends at LF, CR LF, CR
 /// outside of quotes, or the end of the input. The words of a line are separated by white space. Within "double
-/// quotes", \n \r \t \a \b and \xHH stand for one byte, and a backslash before any other character for that character.
-/// Within 'single quotes', only \' is an escape. A closing quote ends its word. Empty lines, lines that begin with '#',
-/// and byte-order marks are skipped. A line with a zero byte is malformed. The input passes a text_decoder first.
+/// quotes", \n \r \t \a \b and \xHH stand for one byte, and a backslash before punctuation or a space for that
+/// character. Within 'single quotes', only \' is an escape. A closing quote ends its word. Empty lines, lines that
+/// begin with '#', and byte-order marks before a command are skipped. The input passes a text_decoder first.
 class command_reader {
   public:
     /// Larger commands are not sent, since servers refuse them by default (proto-max-bulk-len,
@@ -75,20 +74,21 @@ class command_reader {
     /// Where the last command ends. Everything before this has been processed.
     [[nodiscard]] position end() const noexcept { return {line_, done_}; }
     [[nodiscard]] const malformed& flaw() const noexcept { return flaw_; }
-    /// The first line of each kind that may not mean what its author intended. Arrays are not checked.
-    [[nodiscard]] std::map<line_doubt, std::uint64_t> doubts() const { return doubts_.found(); }
+    /// The lines that may not mean what their author intended. Arrays are not checked.
+    [[nodiscard]] const line_doubts& doubts() const noexcept { return doubts_; }
 
   private:
     bool make_room();
     bool exceeds(std::size_t n, std::size_t limits::*which);
     bool pass_marks();
+    // These return `command` if they have read their part.
     status read_array();
-    std::optional<std::size_t> read_number(char mark, std::size_t limits::*most, std::string_view of_what);
-    bool read_word();
+    status read_number(char mark, std::size_t limits::*most, std::optional<std::size_t>& into);
+    status read_word();
     status read_line();
-    bool split();
+    status split(std::string_view line);
     void finish() noexcept;
-    std::optional<std::size_t> wrong(position at, std::string what);
+    status wrong(position at, std::string what);
     [[nodiscard]] std::span<char> unfilled() const noexcept { return {buffer_.get() + filled_, capacity_ - filled_}; }
     [[nodiscard]] position place(std::size_t at) const;
     [[nodiscard]] position in_line(const char* at) const;

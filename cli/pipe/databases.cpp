@@ -15,40 +15,19 @@ constexpr std::size_t most_open = 16;  // the default number of databases of a s
 
 }  // namespace
 
-databases::databases(config settings, std::optional<server_name> name)
-    : settings_{std::move(settings)}, name_{std::move(name)} {
-    auto first = connected(settings_);
+databases::databases(const config& settings, std::optional<target> group) {
+    auto first = connected(settings, redirects::refused);
     settings_ = first.settings();
+    scope_ = first.situation_for(named_address(settings));
+    scope_.group = std::move(group);
+    scope_.is_sequence = scope_.is_pipe = true;
     if (const auto* named = first.named(time_limit{settings_.command_timeout})) named_id_ = named->id;
     if (auto* nodes = first.of_cluster()) prefer_named_node(*nodes);
     selected_ = &open_.emplace(settings_.database, std::move(first).take()).first->second;
 }
 
-named_server* databases::home() {
-    if (name_ && !home_) home_.emplace(settings_, *name_, [this]() -> client& { return selected(); });
-    return home_ ? &*home_ : nullptr;
-}
-
-void databases::return_home(bool has_changed_primary) {
-    if (!name_ || settings_.cluster) return;
-    note_on_redirect_ = note_on_redirect();
-    for (auto& [number, server] : open_) {
-        if (!has_left(server, name_->address)) continue;
-        if (!has_changed_primary && home()->ask_role() != standing::primary) continue;
-        config settings = settings_;
-        settings.database = number;
-        server = client{settings};
-    }
-}
-
-std::string databases::note_on_redirect() const {
-    if (!name_ || !name_->is_exact || settings_.cluster) return "";
-    for (const auto& [number, server] : open_) {
-        if (!has_left(server, name_->address)) continue;
-        return "commands were answered by the primary " + server.topology()->shards().front().primary.address.text() +
-               ", not by " + name_->address.text() + ", which has redirected them";
-    }
-    return note_on_redirect_;
+node_link& databases::home() {
+    return home_ ? *home_ : home_.emplace(settings_, *scope_.named);
 }
 
 // For commands without keys.
@@ -80,7 +59,6 @@ result<void> databases::select(int number) {
         if (!there) return there;
         try {
             auto one = open(settings);
-            note_on_redirect_ = note_on_redirect();
             if (open_.size() == most_open) open_.clear();
             found = open_.emplace(number, std::move(one)).first;
         } catch (const exception& failure) {

@@ -8,7 +8,8 @@
 #include <valkeyxx/cluster.hpp>
 #include <valkeyxx/config.hpp>
 
-#include "cli/connection/named_server.hpp"
+#include "cli/connection/command_scope.hpp"
+#include "cli/connection/node_link.hpp"
 
 namespace valkeyxx::cli {
 
@@ -16,19 +17,16 @@ namespace valkeyxx::cli {
 class databases {
   public:
     /// Connects to the database of the settings. Throws `exception`.
-    databases(config settings, std::optional<server_name> name);
+    /// @param group  the nodes for commands without keys, if the user has chosen them
+    databases(const config& settings, std::optional<target> group);
 
     /// Nothing may be in flight. After an error, the same database stays selected.
     result<void> select(int number);
     [[nodiscard]] client& selected() noexcept { return *selected_; }
     [[nodiscard]] int number() const noexcept { return settings_.database; }
-    /// With the selected database; nullptr if no server is named.
-    [[nodiscard]] named_server* home();
-    /// Clients that have followed the named server to its primary begin at that server again, if it was promoted or has
-    /// another primary.
-    void return_home(bool has_changed_primary);
-    /// What to tell the user if commands have followed the server of -h, -p or -s to its primary; else empty.
-    [[nodiscard]] std::string note_on_redirect() const;
+    [[nodiscard]] const situation& scope() const noexcept { return scope_; }
+    /// The named node, with the selected database. Requires that one is named.
+    [[nodiscard]] node_link& home();
     /// See any_client::settings().
     [[nodiscard]] const config& settings() const noexcept { return settings_; }
 
@@ -37,10 +35,9 @@ class databases {
     void prefer_named_node(cluster& nodes) const;
 
     config settings_;
-    std::optional<server_name> name_;
-    std::optional<named_server> home_;
-    std::string named_id_;          // of the node in the URL
-    std::string note_on_redirect_;  // of clients that are closed
+    situation scope_;
+    std::optional<node_link> home_;
+    std::string named_id_;  // of the node in the URL
     std::map<int, client> open_{};
     client* selected_;
 };

@@ -7,6 +7,7 @@
 
 #include "base/same_word.hpp"
 #include "cli/common/pipe_input.hpp"
+#include "cli/output/text.hpp"
 #include "cli/pipe/command_reader.hpp"
 #include "cli/pipe/databases.hpp"
 
@@ -16,7 +17,8 @@ namespace expiry_guard_detail {
 namespace {
 
 constexpr std::chrono::hours postponed_for{24};  // not for ever: the run may stop before the later command
-constexpr std::chrono::seconds on_its_way{5};    // from reading a command until a server runs it
+constexpr std::chrono::minutes long_run{10};
+constexpr std::chrono::seconds on_its_way{5};  // from reading a command until a server runs it
 
 std::chrono::milliseconds now() {
     return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
@@ -36,15 +38,20 @@ bool is_known_condition(std::string_view word) {
 }  // namespace expiry_guard_detail
 
 void expiry_guard::tally::add(const expiry_ledger::expiry& one) {
-    first = count++ == 0 ? one.command : std::min(first, one.command);
+    first = count++ == 0 ? one.line : std::min(first, one.line);
+}
+
+void expiry_guard::tally::tell(const std::string& consequence) const {
+    if (count == 0) return;
+    const auto others = count == 1 ? "" : " and in " + std::to_string(count - 1) + " more";
+    complain("the expiry time in line " + std::to_string(first) + others + " has passed" + consequence);
 }
 
 expiry_guard::expiry_guard(const std::string& path)
-    : postponed_until_{expiry_guard_detail::now() + expiry_guard_detail::postponed_for},
-      sent_{[this](const expiry_ledger::expiry& one) {
-          if (one.time < expiry_guard_detail::now() + expiry_guard_detail::on_its_way) too_early_.add(one);
-      }} {
-    if (expiry_guard_detail::is_append_only_file(path)) read_ahead(path);
+    : has_read_ahead_{expiry_guard_detail::is_append_only_file(path)},
+      is_base_{path.ends_with(".base.aof")},
+      postponed_until_{expiry_guard_detail::now() + expiry_guard_detail::postponed_for} {
+    if (has_read_ahead_) read_ahead(path);
 }
 
 // Stops at a flaw, which the run reports.
@@ -53,10 +60,10 @@ void expiry_guard::read_ahead(const std::string& path) {
     pipe_input input{path};
     command_reader reader;
     const auto start = expiry_guard_detail::now();
-    for (std::uint64_t number = 0;;) {
+    for (;;) {
         const auto status = reader.next();
         if (status == command_reader::status::command) {
-            ledger.add(++number, reader.words(), start);
+            ledger.add(reader.begin().line, reader.words(), start);
             continue;
         }
         if (status != command_reader::status::more) break;
@@ -67,15 +74,15 @@ void expiry_guard::read_ahead(const std::string& path) {
     to_restore_ = std::move(ledger).remaining();
     for (auto& database : to_restore_) {
         std::erase_if(database.second, [start](const auto& key) {
-            return !key.second.is_needed || key.second.time > start + expiry_guard_detail::on_its_way;
+            return !key.second.is_needed || key.second.time > start + expiry_guard_detail::long_run;
         });
         for (const auto& key : database.second) postpone(key.second);
     }
 }
 
 void expiry_guard::postpone(const expiry_ledger::expiry& one) {
-    if (postponed_.size() <= one.command) postponed_.resize(one.command + 1);
-    postponed_[one.command] = true;
+    if (postponed_.size() <= one.line) postponed_.resize(one.line + 1);
+    postponed_[one.line] = true;
 }
 
 // The key may have been replaced in a way that the ledger does not see, like a list that became empty. So only a key
@@ -91,12 +98,12 @@ void expiry_guard::restore_last_times(databases& to) {
                 if (left && (*left < expected - tolerance_ms || *left > expected + tolerance_ms)) continue;
                 works = left && to.selected().try_execute(raw<void>("PEXPIREAT", key, last.time.count()));
             }
-            (works ? restored_ : not_restored_).add(last);
+            if (!works || last.time <= expiry_guard_detail::now()) (works ? gone_ : not_restored_).add(last);
         }
     }
 }
 
-std::span<const std::string_view> expiry_guard::pass(std::uint64_t number, std::span<const std::string_view> words) {
+std::span<const std::string_view> expiry_guard::pass(std::uint64_t line, std::span<const std::string_view> words) {
     const auto now = expiry_guard_detail::now();
     if (const auto told = postponed_.empty() ? std::nullopt : expiry_in(words)) {
         // The file has only commands whose condition was met. GT would now compare with a postponed time.
@@ -104,44 +111,49 @@ std::span<const std::string_view> expiry_guard::pass(std::uint64_t number, std::
         if ((same_word(words[0], "PEXPIREAT") || same_word(words[0], "EXPIREAT")) &&
             std::ranges::all_of(words.subspan(3), expiry_guard_detail::is_known_condition))
             words = words.first(3);
-        if (number < postponed_.size() && postponed_[number]) {
+        if (line < postponed_.size() && postponed_[line]) {
             later_time_ = std::to_string(postponed_until_.count() / (told->in_seconds ? 1000 : 1));
             changed_.assign(words.begin(), words.end());
             changed_[told->place] = later_time_;
             words = changed_;
         }
     }
-    sent_.add(number, words, now);
+    const auto needed = sent_.add(line, words, now);
+    if (needed && needed->time <= now) {
+        refusal_ = "this command needs a key that is lost, since its expiry time in line " +
+                   std::to_string(needed->line) + " has passed" + remedy();
+    } else if (needed && needed->time < (close_ ? close_->time : now + expiry_guard_detail::on_its_way)) {
+        close_ = needed;
+    }
     return words;
 }
 
-std::vector<std::string> expiry_guard::warnings() const {
+void expiry_guard::settle() {
+    if (close_ && close_->time <= expiry_guard_detail::now()) missed_.add(*close_);
+    close_.reset();
+}
+
+std::string expiry_guard::remedy() const {
+    if (has_read_ahead_) return "; for an exact copy, start a server with the file";
+    return "; to keep such keys, save the input as NAME.aof, and start over with valkeyxx pipe NAME.aof";
+}
+
+bool expiry_guard::report() const {
+    if (!refusal_.empty()) return false;  // which says it all
     const auto now = expiry_guard_detail::now();
-    tally used;
-    tally expired = restored_;
+    tally gone = gone_;
     sent_.visit_remaining([&](const expiry_ledger::expiry& one) {
-        if (one.time <= now) (one.is_needed ? used : expired).add(one);
+        if (one.time <= now) gone.add(one);
     });
-    std::vector<std::string> all;
-    const auto warn = [&all](const tally& of, const std::string& what) {
-        if (of.count == 0) return;
-        const auto others = of.count == 1 ? "" : " and of " + std::to_string(of.count - 1) + " more";
-        all.push_back("warning: the expiry time of command " + std::to_string(of.first) + others + " has passed" +
-                      what);
-    };
-    const std::string exact = "; for an exact copy, start a server with the file";
-    warn(
-        too_early_,
-        ", but later commands extend it or need the key: such keys may be lost; to keep them, give pipe the input as a "
-        "file whose name ends in .aof");
-    warn(not_restored_, ", but could not be set after the run: such keys live for 24 hours");
-    warn(used, ", but later commands use the key: they may have created it again, without an expiry" + exact);
-    warn(expired, ", so such keys are gone; if a later file extends them, join both into one .aof file and load that");
-    if (const auto& other = sent_.earliest_other(); other && other->time <= now) {
-        warn({.count = 1, .first = other->command},
-             ", and perhaps others: hash fields or keys are lost if later commands extend them" + exact);
-    }
-    return all;
+    tally unknown;
+    if (const auto& other = sent_.earliest_other(); other && other->time <= now) unknown.add(*other);
+    missed_.tell(" during the run, perhaps before a later command that needs the key" + remedy());
+    not_restored_.tell(" or is near, but could not be set after the run: such keys live for 24 hours");
+    unknown.tell(
+        ", and perhaps others: hash fields or keys are lost if later commands extend them; for an exact copy, start a "
+        "server with the file");
+    gone.tell(", so such keys are gone; if a later file extends them, join both into one .aof file and load that");
+    return missed_.count + not_restored_.count + unknown.count == 0 && (gone.count == 0 || !is_base_);
 }
 
 }  // namespace valkeyxx::cli

@@ -4,6 +4,9 @@
 #include <charconv>
 #include <initializer_list>
 
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/slot.hpp>
+
 #include "base/same_word.hpp"
 #include "cli/pipe/command_role.hpp"
 
@@ -63,21 +66,21 @@ std::optional<expiry_argument> expiry_in(std::span<const std::string_view> words
     return std::nullopt;
 }
 
-void expiry_ledger::add(std::uint64_t number, std::span<const std::string_view> words, std::chrono::milliseconds now) {
-    if (words.size() < 2) return;
-    if (same_word(words[0], "SELECT")) {
-        selected_ = selected_database(words).value_or(selected_);
-        return;
-    }
+std::optional<expiry_ledger::expiry> expiry_ledger::add(std::uint64_t line, std::span<const std::string_view> words,
+                                                        std::chrono::milliseconds now) {
+    needed_.reset();
+    if (words.size() < 2) return std::nullopt;
+    if (same_word(words[0], "SELECT")) selected_ = selected_database(words).value_or(selected_);
     const auto told = expiry_in(words);
     if (bytes_ != 0) apply_to_known(words, told && told->of_first_key);
-    if (!told) return;
-    const expiry set{.command = number, .time = told->time};
+    if (!told) return needed_;
+    const expiry set{.line = line, .time = told->time};
     if (told->of_first_key && set.time < now + expiry_ledger_detail::followed_ahead) {
         follow(selected_, words[1], set);
     } else {
         stop_following(set);
     }
+    return told->of_first_key && set.time <= now ? std::nullopt : needed_;  // it deletes the key anyway
 }
 
 void expiry_ledger::apply_to_known(std::span<const std::string_view> words, bool sets_expiry) {
@@ -97,21 +100,39 @@ void expiry_ledger::apply_to_known(std::span<const std::string_view> words, bool
         auto moved = take(words[1]);
         if (!is("MOVE")) end(words[2], false);
         if (!moved) return;
-        moved->is_needed = true;
+        need(*moved);
         const int database = is("MOVE") ? selected_database(words.subspan(1, 2)).value_or(selected_) : selected_;
         follow(database, words[is("MOVE") ? 1 : 2], *moved);
     } else if (is("COPY")) {
-        if (const auto copied = take(words[1])) stop_following(*copied);
+        auto copied = take(words[1]);
+        if (!copied) return;
+        need(*copied);
+        stop_following(*copied);
     } else if (is("SWAPDB")) {
         visit_remaining([this](const expiry& each) { stop_following(each); });
         databases_.clear();
         bytes_ = 0;
     } else {
-        keys& known = databases_[selected_];
-        for (const auto word : words.subspan(1)) {  // any of them may be a key
-            if (const auto found = known.find(word); found != known.end()) found->second.is_needed = true;
-        }
+        need_keys_of(words);
     }
+}
+
+// The library tells only the slot of a command's keys. That is enough to rule out most values that are names of keys.
+void expiry_ledger::need_keys_of(std::span<const std::string_view> words) {
+    keys& known = databases_[selected_];
+    std::optional<command_facts> facts;
+    for (const auto word : words.subspan(1)) {
+        const auto found = known.find(word);
+        if (found == known.end()) continue;
+        if (!facts) facts = encoded_command{words}.facts();
+        if (facts->repeatable || facts->route == key_route::any) return;  // it changes no key
+        if (facts->route != key_route::slot || facts->slot == key_slot(word)) need(found->second);
+    }
+}
+
+void expiry_ledger::need(expiry& one) {
+    one.is_needed = true;
+    if (!needed_ || one.time < needed_->time) needed_ = one;
 }
 
 void expiry_ledger::follow(int database, std::string_view key, const expiry& what) {
@@ -136,7 +157,9 @@ std::optional<expiry_ledger::expiry> expiry_ledger::take(std::string_view key) {
 }
 
 void expiry_ledger::end(std::string_view key, bool needs_key) {
-    if (const auto ended = take(key); ended && (needs_key || ended->is_needed)) outlived_(*ended);
+    auto ended = take(key);
+    if (ended && needs_key) need(*ended);
+    if (ended && ended->is_needed && outlived_) outlived_(*ended);
 }
 
 void expiry_ledger::visit_remaining(const listener& each) const {

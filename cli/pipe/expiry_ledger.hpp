@@ -30,17 +30,19 @@ std::optional<expiry_argument> expiry_in(std::span<const std::string_view> words
 class expiry_ledger {
   public:
     struct expiry {
-        std::uint64_t command = 0;  ///< the number of the one that has set it
+        std::uint64_t line = 0;  ///< of the command that has set it
         std::chrono::milliseconds time{};
-        bool is_needed = false;  ///< a later command has named the key
+        bool is_needed = false;  ///< a later write has named the key
     };
     using keys = std::map<std::string, expiry, std::less<>>;
     using listener = std::function<void(const expiry&)>;
 
     /// @param outlived  called when a later command replaces or ends an expiry, and the key has to exist until then
-    explicit expiry_ledger(listener outlived) : outlived_{std::move(outlived)} {}
+    explicit expiry_ledger(listener outlived = {}) : outlived_{std::move(outlived)} {}
 
-    void add(std::uint64_t number, std::span<const std::string_view> words, std::chrono::milliseconds now);
+    /// Returns the earliest expiry of the keys that the command needs for its effect.
+    std::optional<expiry> add(std::uint64_t line, std::span<const std::string_view> words,
+                              std::chrono::milliseconds now);
     /// Calls `each` for the expiries that are still in effect.
     void visit_remaining(const listener& each) const;
     /// The same, by database.
@@ -50,6 +52,8 @@ class expiry_ledger {
 
   private:
     void apply_to_known(std::span<const std::string_view> words, bool sets_expiry);
+    void need_keys_of(std::span<const std::string_view> words);
+    void need(expiry& one);
     void follow(int database, std::string_view key, const expiry& what);
     void stop_following(const expiry& what);
     std::optional<expiry> take(std::string_view key);
@@ -60,6 +64,7 @@ class expiry_ledger {
     int selected_ = 0;
     std::size_t bytes_ = 0;  // of the entries, roughly
     std::optional<expiry> earliest_other_;
+    std::optional<expiry> needed_;  // by the current command
 };
 
 }  // namespace valkeyxx::cli

@@ -26,6 +26,14 @@ inline std::optional<std::int64_t> ask_arity(client& server, std::string_view na
     return arity_in(server.try_execute(raw("COMMAND", "INFO", name)));
 }
 
+/// An error names an unknown command, which can be a whole file without spaces. This leaves out the middle of a long
+/// one.
+inline std::string without_long_name(std::string message) {
+    constexpr std::size_t kept = 400;
+    if (message.size() > 3 * kept) message.replace(kept, message.size() - 2 * kept, "...");
+    return message;
+}
+
 /// Why input is refused that begins with another word: in a table or a text, later lines could be commands.
 inline std::string no_command_sentence(const std::string& input, std::uint64_t line, std::string_view word) {
     return input + ": line " + std::to_string(line) + " begins with \"" + std::string{word.substr(0, 40)} +

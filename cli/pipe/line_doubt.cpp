@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <optional>
 
 #include "base/utf8.hpp"
 
@@ -17,10 +16,6 @@ bool begins_with_one_of(std::string_view text, std::initializer_list<std::string
 // No-break spaces, the space of East Asian keyboards, and Unicode's line and paragraph separators.
 bool looks_like_space(std::string_view text) noexcept {
     return begins_with_one_of(text, {"\u00a0", "\u202f", "\u3000", "\u2028", "\u2029"});
-}
-
-bool is_typographic_quote(std::string_view text) noexcept {
-    return begins_with_one_of(text, {"\u2018", "\u2019", "\u201a", "\u201c", "\u201d", "\u201e", "\uff02"});
 }
 
 // Within a word, such a quote is an apostrophe. Within straight quotes, everything is text.
@@ -42,15 +37,12 @@ bool looks_delimited(std::string_view line) noexcept {
     return false;
 }
 
-std::optional<line_doubt> doubt_about(std::string_view line) noexcept {
-    signed char least = 1;
-    for (const char c : line) least = std::min(least, static_cast<signed char>(c));
-    if (least > 0) return std::nullopt;  // only ASCII, the usual case
-    if (!base::is_utf8(line)) return line_doubt::code_page;
-    return looks_delimited(line) ? std::optional{line_doubt::typographic} : std::nullopt;
-}
-
 }  // namespace
+
+bool is_typographic_quote(std::string_view text) noexcept {
+    return text.size() >= 3 && static_cast<unsigned char>(text[0]) >= 0x80 &&
+           begins_with_one_of(text, {"\u2018", "\u2019", "\u201a", "\u201c", "\u201d", "\u201e", "\uff02"});
+}
 
 void line_doubts::look_at(std::string_view line, std::uint64_t number) {
     const auto last = line.find_last_not_of(" \t\r\n\v\f");
@@ -61,7 +53,14 @@ void line_doubts::look_at(std::string_view line, std::uint64_t number) {
     } else if (line[last] != separator_) {
         separator_ = 0;
     }
-    if (const auto doubt = doubt_about(line)) found_.emplace(*doubt, number);
+    signed char least = 1;
+    for (const char c : line) least = std::min(least, static_cast<signed char>(c));
+    if (least > 0) return;  // only ASCII, the usual case
+    if (!base::is_utf8(line)) {
+        found_.emplace(line_doubt::code_page, number);
+    } else if (looks_delimited(line)) {
+        found_.emplace(line_doubt::typographic, number);
+    }
 }
 
 std::map<line_doubt, std::uint64_t> line_doubts::found() const {
@@ -70,23 +69,25 @@ std::map<line_doubt, std::uint64_t> line_doubts::found() const {
     return all;
 }
 
-std::string sentence_of(line_doubt doubt, std::uint64_t line) {
-    const auto where = "line " + std::to_string(line);
-    switch (doubt) {
-        case line_doubt::code_page:
-            return where +
-                   " is not UTF-8 and was sent unchanged; if it is text, convert the file first, for example with "
-                   "iconv -f WINDOWS-1252 -t UTF-8";
-        case line_doubt::typographic:
-            return where +
-                   " has typographic quotes or spaces, which do not separate arguments; use \"straight quotes\" and "
-                   "ordinary spaces";
-        case line_doubt::separators:
-            break;
+std::vector<std::string> line_doubts::warnings(bool has_run) const {
+    std::vector<std::string> all;
+    for (const auto& [doubt, line] : found()) {
+        const auto where = "line " + std::to_string(line);
+        if (doubt == line_doubt::typographic) {
+            all.push_back(where +
+                          " has typographic quotes or spaces, which do not separate arguments; use \"straight quotes\" "
+                          "and ordinary spaces");
+        } else if (has_run && doubt == line_doubt::code_page) {
+            all.push_back(where +
+                          " is not UTF-8 and was sent unchanged; if it is text, convert the file first, for example "
+                          "with iconv -f WINDOWS-1252 -t UTF-8");
+        } else if (has_run) {
+            all.push_back("from " + where +
+                          " on, all lines end with a comma or semicolon, which was sent as part of the last argument; "
+                          "remove it if it does not belong there");
+        }
     }
-    return "from " + where +
-           " on, all lines end with a comma or semicolon, which was sent as part of the last argument; remove it if it "
-           "does not belong there";
+    return all;
 }
 
 }  // namespace valkeyxx::cli

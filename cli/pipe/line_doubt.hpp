@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace valkeyxx::cli {
 
@@ -13,6 +14,9 @@ enum class line_doubt : std::uint8_t {
     typographic,  ///< quotes and spaces that look like those that separate words
     separators,   ///< all lines end with a comma, as before an empty cell, or all with a semicolon
 };
+
+/// Whether the text begins with one. Each has three bytes.
+bool is_typographic_quote(std::string_view text) noexcept;
 
 class line_doubts {
   public:
@@ -26,6 +30,8 @@ class line_doubts {
 
     /// The first line of each kind.
     [[nodiscard]] std::map<line_doubt, std::uint64_t> found() const;
+    /// A sentence about each of them. Unless a command `has_run`, only those that may explain why none has.
+    [[nodiscard]] std::vector<std::string> warnings(bool has_run) const;
 
   private:
     std::map<line_doubt, std::uint64_t> found_{};
@@ -33,8 +39,5 @@ class line_doubts {
     std::uint64_t lines_ = 0;
     char separator_ = 0;  // at the end of all lines so far; 0: none
 };
-
-/// The warning about the first such line.
-std::string sentence_of(line_doubt doubt, std::uint64_t line);
 
 }  // namespace valkeyxx::cli

@@ -3,20 +3,19 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <charconv>
+#include <map>
 #include <string>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "cli/connection/roster.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
 #include "cli/pipe/command_feed.hpp"
 #include "cli/pipe/databases.hpp"
-#include "cli/pipe/input_warnings.hpp"
 #include "cli/pipe/pipe_report.hpp"
 #include "cli/pipe/pipe_run.hpp"
-#include "cli/pipe/server_limits.hpp"
 
 namespace valkeyxx::cli {
 
@@ -30,11 +29,25 @@ std::size_t longest_chunk(const config& settings) {
     return std::max<std::size_t>(std::min(of_shard, settings.max_in_flight) / 2, 1);
 }
 
-void tell_end(const command_feed& feed, std::uint64_t bytes) {
+// The defaults of servers stay if the user may not read the configuration: the server itself refuses what is too large.
+command_reader::limits limits_of(client& server) {
+    command_reader::limits most;
+    const auto take = [&server](const std::string& parameter, std::size_t& into) {
+        const auto told = server.try_execute(raw<std::map<std::string, std::string>>("CONFIG", "GET", parameter));
+        if (!told || !told->contains(parameter)) return;
+        const std::string& text = told->at(parameter);
+        std::from_chars(text.data(), text.data() + text.size(), into);
+    };
+    take("proto-max-bulk-len", most.word_bytes);
+    take("client-query-buffer-limit", most.command_bytes);
+    return most;
+}
+
+void tell_end(const command_feed& feed) {
     if (!feed.failure().empty()) complain(feed.failure());
     if (feed.interrupted() || !feed.failure().empty()) {
-        complain((feed.interrupted() ? "interrupted; " : "") + std::string{"only the first "} + std::to_string(bytes) +
-                 " bytes of the input were sent");
+        complain((feed.interrupted() ? "interrupted; " : "") + std::string{"only the first "} +
+                 std::to_string(feed.bytes()) + " bytes of the input were sent");
     }
 }
 
@@ -46,7 +59,8 @@ pipe::pipe(CLI::App& program)
         "The input contains commands as lines, quoted as for valkey-cli (SET \"two words\" \"\\x00\"), or as RESP "
         "arrays (*3\\r\\n$3\\r\\nSET...), as in the append-only file of a server. Lines that start with # are "
         "comments. Commands for the same slot run in order. SELECT, MULTI, EXEC and DISCARD work as on a server; other "
-        "commands that change the connection (SUBSCRIBE) are refused. An error does not stop the run; the first ten "
+        "commands that change the connection (SUBSCRIBE) are refused. An error reply does not stop the run; the first "
+        "ten "
         "are printed on stderr. Commands that may have run although their reply was lost are counted separately and "
         "not repeated. The exit code is 0 only if no command failed and all input was read.\n"
         "Example: valkeyxx pipe --url valkey://127.0.0.1:7000 commands.txt");
@@ -56,6 +70,7 @@ pipe::pipe(CLI::App& program)
         ->type_name("N")
         ->capture_default_str()
         ->check(CLI::Range{1, 20'000});
+    app_.add_flag("--all-primaries", all_primaries_, "Send commands without keys, such as FLUSHALL, to every primary");
     app_.add_flag("--force", force_, "Run the input even if it does not start with a command of the server");
     app_.add_flag("--json", json_, "Print the result as one line of JSON");
     app_.add_flag("--progress", progress_, "Show progress on stderr, even if it is not a terminal");
@@ -65,7 +80,7 @@ int pipe::run() const {
     auto settings = connection_.settings();
     settings.limit_blocking = true;  // signals are noticed only between commands
     pipe_input input{file_};
-    databases to{settings, connection_.name_in(settings)};
+    databases to{settings, all_primaries_ ? std::optional{on_all_primaries()} : std::nullopt};
     expiry_guard expiries{file_};
     signal_wait signals;  // until here, a signal ends the program at once
     command_feed feed{input, signals, expiries, [&to] { return limits_of(to.selected()); }};
@@ -74,17 +89,13 @@ int pipe::run() const {
     pipe_run all{to, feed, report, std::min(chunk_, longest_chunk(settings)), force_ || on_terminal};
     all.run();
     report.end();
-    if (!feed.interrupted() && !all.for_all_nodes().empty()) {
-        tell_unreached(to.selected(), to.settings(), on_all_nodes(), all.for_all_nodes(),
-                       time_limit{settings.command_timeout});
-    }
+    const bool has_reached_all = !feed.interrupted() && all.tell_of_other_nodes();
     if (!feed.interrupted()) expiries.restore_last_times(to);
-    if (const auto note = to.note_on_redirect(); !note.empty()) complain(note);
-    std::ranges::for_each(all.notes(), complain);
-    std::ranges::for_each(input_warnings(expiries, feed.doubts(), report.tally().commands), complain);
-    tell_end(feed, all.bytes());
+    std::ranges::for_each(feed.doubts().warnings(report.tally().commands != 0), complain);
+    const bool is_exact = expiries.report();
+    tell_end(feed);
     write_result(json_ ? report.tally().to_json() : report.tally().to_text());
-    return report.tally().errors == 0 && feed.failure().empty() && !feed.interrupted() ? 0 : 1;
+    return report.tally().errors == 0 && is_exact && has_reached_all && feed.failure().empty() ? 0 : 1;
 }
 
 }  // namespace valkeyxx::cli

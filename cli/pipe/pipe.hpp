@@ -29,6 +29,7 @@ class pipe {
     connection_options connection_;
     std::string file_ = "-";
     std::size_t chunk_ = 1000;
+    bool all_primaries_ = false;
     bool force_ = false;
     bool json_ = false;
     bool progress_ = false;

@@ -6,8 +6,8 @@
 
 #include <valkeyxx/result.hpp>
 
+#include "cli/output/status_line.hpp"
 #include "cli/pipe/command_feed.hpp"
-#include "cli/pipe/pipe_progress.hpp"
 #include "cli/pipe/pipe_tally.hpp"
 
 namespace valkeyxx::cli {
@@ -16,7 +16,7 @@ class pipe_report {
   public:
     /// @param wanted  show the progress
     /// @param size    of the input, if it is known
-    pipe_report(bool wanted, std::optional<std::uint64_t> size) : progress_{wanted, size} {}
+    pipe_report(bool wanted, std::optional<std::uint64_t> size) : progress_{wanted}, size_{size.value_or(0)} {}
 
     /// Adds an outcome, in the order of the input. The first errors are printed on stderr, with their position.
     void add(const command_feed::given& of, const result<void>& outcome);
@@ -27,8 +27,9 @@ class pipe_report {
 
   private:
     pipe_tally tally_{};
-    pipe_progress progress_;
-    std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+    status_line progress_;
+    std::uint64_t size_;
+    status_line::clock::time_point start_ = status_line::clock::now();
 };
 
 }  // namespace valkeyxx::cli

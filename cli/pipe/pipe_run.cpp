@@ -10,12 +10,12 @@
 #include <valkeyxx/session.hpp>
 #include <valkeyxx/transaction.hpp>
 
-#include "cli/common/split.hpp"
 #include "cli/connection/node_choice.hpp"
 #include "cli/connection/node_link.hpp"
-#include "cli/topology/reported_address.hpp"
-
+#include "cli/connection/roster.hpp"
+#include "cli/output/text.hpp"
 #include "cli/pipe/known_command.hpp"
+#include "cli/topology/reported_address.hpp"
 
 namespace valkeyxx::cli {
 
@@ -54,19 +54,15 @@ error not_run(const std::string& flaw) {
 }  // namespace
 
 void pipe_run::run() {
-    feed_.hold_if([this](std::span<const std::string_view> words) {
-        named_server* const home = to_.home();
-        return home != nullptr ? home->keeps(words) || home->also_needs(words)
-                               : !refusal_without_node(words, to_.settings().cluster).empty();
-    });
+    feed_.place_by([this](std::span<const std::string_view> words) { return choose_place(words); });
     try {
         for (;;) {
             stream();
-            if (auto one = feed_.take_held()) {
-                take_turn(*std::move(one));
-            } else if (!feed_.wait()) {
-                return;
-            }
+            auto one = feed_.take_held();
+            const bool was_held = one.has_value();
+            if (was_held) take_turn(*std::move(one));
+            feed_.settle();
+            if (!was_held && !feed_.wait()) return;
         }
     } catch (const std::bad_alloc&) {
         const auto last = feed_.last();
@@ -74,6 +70,32 @@ void pipe_run::run() {
                                  std::to_string(last.begin.line) + " of " + feed_.input().name() + ", which has " +
                                  std::to_string(last.end - last.begin.byte) + " bytes");
     }
+}
+
+bool pipe_run::tell_of_other_nodes() {
+    std::ranges::for_each(notes_, complain);
+    const time_limit limit{to_.settings().command_timeout};
+    const auto also = to_.scope().group || to_.scope().named_is_listed ? std::nullopt : to_.scope().named;
+    return !widest_ || !tell_unreached(to_.selected(), to_.settings(), *widest_, for_widest_, limit, also);
+}
+
+placement pipe_run::choose_place(std::span<const std::string_view> words) {
+    auto placed = place_of(words, to_.scope(), in_transaction_);
+    if (placed.where == place::named_unless_keys) {
+        const time_limit limit{to_.settings().command_timeout};
+        placed.where = has_keys(words, to_.home().server(), limit) ? place::usual : place::named;
+    }
+    if (placed.where == place::refused) return placed;
+    const bool may_load_code = to_.settings().cluster && may_be_copied_to_replicas(words[0]);
+    const auto group = placed.where == place::group ? to_.scope().group
+                       : may_load_code              ? implied_nodes(words)
+                                                    : std::nullopt;
+    if (group && (!widest_ || group->to() == target::where::all_nodes)) {
+        widest_ = group;
+        for_widest_ = encoded_command{words}.name();
+    }
+    if (auto note = note_on_replicas(words, to_.settings()); !note.empty()) notes_.insert(std::move(note));
+    return placed;
 }
 
 // Runs commands that need nothing but their order.
@@ -88,17 +110,6 @@ void pipe_run::stream() {
 
 std::optional<command<void>> pipe_run::next() {
     auto one = feed_.next();
-    if (one && one->encoded().facts().route == key_route::any) {
-        auto name = one->encoded().name();
-        const auto words = parts_of(name, " ");
-        const auto group = words.empty() || waits_for_replicas(name) ? std::nullopt : implied_nodes(words);
-        const bool for_all = group && group->to() == target::where::all_nodes;
-        if (group && name != "PING" && to_.settings().cluster && to_.home() != nullptr && to_.home()->name().is_exact) {
-            notes_.insert(name + " is for all " + (for_all ? "nodes" : "primaries") + ", not only for " +
-                          to_.home()->name().address.text() + "; for one node, use exec with --node");
-        }
-        if (for_all) for_all_nodes_ = std::move(name);
-    }
     if (!one || accepts(*one)) return one;
     feed_.take_first();
     return std::nullopt;
@@ -109,8 +120,7 @@ std::optional<command<void>> pipe_run::next() {
 bool pipe_run::accepts(const command<void>& last) {
     if (std::exchange(trusts_, true) || begins_with_a_command(last)) return true;
     const auto first = feed_.last();
-    left_at_ = first.begin.byte;
-    feed_.stop(no_command_sentence(feed_.input().name(), first.begin.line, last.encoded().name()));
+    feed_.stop(first.begin, no_command_sentence(feed_.input().name(), first.begin.line, last.encoded().name()));
     return false;
 }
 
@@ -125,12 +135,14 @@ void pipe_run::take_turn(command_feed::held one) {
     switch (one.role) {
         case command_role::plain:
             if (missing_since_) return report_.add(one.at, *missing_database());
-            if (!one.for_one_node.empty()) return report_.add(one.at, run_at_home(one));
-            return report_.add(one.at, to_.selected().try_execute(*one.to_send));
+            return report_.add(one.at, run_alone(*one.to_send, one.where));
         case command_role::select:
             return select(one);
         case command_role::multi:
-            return read_transaction(one);
+            in_transaction_ = true;
+            read_transaction(one);
+            in_transaction_ = false;
+            return;
         case command_role::exec:
             return report_.add(one.at, refused("EXEC without MULTI"));
         case command_role::discard:
@@ -144,21 +156,14 @@ void pipe_run::take_turn(command_feed::held one) {
     }
 }
 
-result<void> pipe_run::run_at_home(const command_feed::held& one) {
-    named_server* const home = to_.home();
-    const std::vector<std::string_view> words(one.for_one_node.begin(), one.for_one_node.end());
-    if (home == nullptr) return refused(std::string{refusal_without_node(words, to_.settings().cluster)});
-    if (home->also_needs(words)) {
-        auto done = to_.selected().try_execute(*one.to_send);
-        if (const auto own = home->run(words, raw(std::span{words})); done && !own)
-            notes_.insert(own.error().message());
-        return done;
+result<void> pipe_run::run_alone(const command<void>& c, place where) {
+    if (where == place::group) return to_.selected().try_execute(c, *to_.scope().group);
+    if (where != place::named) {
+        auto done = to_.selected().try_execute(c);
+        if (!done || where == place::usual) return done;
     }
-    const auto reply = home->run(words, raw(std::span{words}));
-    if (!reply) return reply.error();
-    to_.return_home(changes_primary(words[0]));
-    if (auto note = home->note_on_kept(words); !note.empty()) notes_.insert(std::move(note));
-    return {};
+    const auto reply = to_.home().run(c.as<value>());
+    return reply ? result<void>{} : reply.error();
 }
 
 // If SELECT fails, the commands after it must not run in another database.
@@ -191,11 +196,10 @@ void pipe_run::read_transaction(const command_feed::held& multi) {
                 return discard_transaction(open, one->at);
             enqueue(open, *std::move(one));
         } else if (!feed_.wait()) {
-            left_at_ = multi.at.begin.byte;
-            if (feed_.interrupted() || !feed_.failure().empty()) return;
-            return feed_.stop(feed_.input().name() + ": line " + std::to_string(multi.at.begin.line) +
-                              ": the transaction that starts here has no EXEC" +
-                              (open.flaw.empty() ? "" : ", and " + open.flaw));
+            if (feed_.interrupted()) return feed_.stop(multi.at.begin, "");
+            return feed_.stop(multi.at.begin, feed_.input().name() + ": line " + std::to_string(multi.at.begin.line) +
+                                                  ": the transaction that starts here has no EXEC" +
+                                                  (open.flaw.empty() ? "" : ", and " + open.flaw));
         }
     }
 }
@@ -203,7 +207,7 @@ void pipe_run::read_transaction(const command_feed::held& multi) {
 void pipe_run::enqueue(open_transaction& to, command_feed::held one) {
     if (to.flaw.empty()) to.flaw = flaw_of_queued(one);
     if (one.role == command_role::select) to.database = one.database.value_or(nowhere);
-    to.all.push_back({one.at, std::move(one.to_send), to.database, !one.for_one_node.empty()});
+    to.all.push_back({one.at, std::move(one.to_send), to.database, one.where == place::named});
 }
 
 void pipe_run::discard_transaction(const open_transaction& open, const command_feed::given& discard) {
@@ -220,10 +224,6 @@ void pipe_run::end_transaction(open_transaction open, const command_feed::held& 
     const std::vector<queued>& all = open.all;
     std::vector<result<void>> outcomes;
     const auto done = open.flaw.empty() ? run_together(all, outcomes) : result<void>{not_run(open.flaw)};
-    if (std::ranges::any_of(all, &queued::is_for_one_node)) {
-        to_.return_home(std::ranges::any_of(
-            all, [](const queued& each) { return each.to_send && changes_primary(each.to_send->encoded().name()); }));
-    }
     report_.add(open.multi, done);
     for (std::size_t i = 0; i < all.size(); ++i) report_.add(all[i].at, done ? outcomes[i] : result<void>{});
     // The commands after the transaction are for the database that it selected last.
@@ -240,11 +240,9 @@ result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<
     const auto is_lost = [&](const queued& each) { return is_sent(each) && each.database == nowhere; };
     if (std::any_of(first, all.end(), is_lost)) return no_database();
     const auto elsewhere = [&](const queued& each) { return is_sent(each) && each.database != first->database; };
-    const bool stays_home = std::ranges::any_of(all, &queued::is_for_one_node);
-    if (stays_home && to_.home() == nullptr)
-        return refused("a command of the transaction concerns one node: name it with -h and -p");
+    const bool stays_home = std::ranges::any_of(all, &queued::is_for_named_node);
     if (std::any_of(first, all.end(), elsewhere))
-        return stays_home ? run_as_written(to_.home()->link().server(), all) : run_in_several_databases(all);
+        return stays_home ? run_as_written(to_.home().server(), all) : run_in_several_databases(all);
     if (auto selected = to_.select(first->database); !selected) return selected;
     transaction t;
     try {
@@ -254,7 +252,7 @@ result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<
     } catch (const exception& failure) {
         return failure.error();
     }
-    const auto done = (stays_home ? to_.home()->link().server() : to_.selected()).try_execute(t);
+    const auto done = (stays_home ? to_.home().server() : to_.selected()).try_execute(t);
     if (!done) return done.error();
     std::size_t place = 0;
     for (std::size_t i = 0; i < all.size(); ++i) {

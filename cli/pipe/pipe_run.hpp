@@ -26,19 +26,15 @@ class pipe_run {
 
     /// Runs until the input ends or cannot be continued. The feed then has the reason.
     void run();
-    /// The offset in the input up to which all commands have an outcome.
-    [[nodiscard]] std::uint64_t bytes() const noexcept { return left_at_.value_or(feed_.bytes()); }
-    /// About commands that have reached only the named node.
-    [[nodiscard]] const std::set<std::string>& notes() const noexcept { return notes_; }
-    /// The name of the last command that was for all nodes, such as CONFIG SET; empty if there was none.
-    [[nodiscard]] const std::string& for_all_nodes() const noexcept { return for_all_nodes_; }
+    /// After the run: tells on stderr which nodes lack a change. Returns false if it was meant for them.
+    [[nodiscard]] bool tell_of_other_nodes();
 
   private:
     struct queued {
         command_feed::given at;
         std::optional<command<void>> to_send;  // nullopt: it was a SELECT, or the transaction has a flaw
         int database;
-        bool is_for_one_node = false;
+        bool is_for_named_node = false;
     };
 
     struct open_transaction {
@@ -48,12 +44,13 @@ class pipe_run {
         std::string flaw{};  // the first reason why none of it may run
     };
 
+    placement choose_place(std::span<const std::string_view> words);
     std::optional<command<void>> next();
     bool accepts(const command<void>& last);
     bool begins_with_a_command(const command<void>& first);
     void stream();
     void take_turn(command_feed::held one);
-    result<void> run_at_home(const command_feed::held& one);
+    result<void> run_alone(const command<void>& c, place where);
     void select(const command_feed::held& one);
     void read_transaction(const command_feed::held& multi);
     static void enqueue(open_transaction& to, command_feed::held one);
@@ -70,11 +67,12 @@ class pipe_run {
     pipe_report& report_;
     std::size_t chunk_;
     bool trusts_;
+    bool in_transaction_ = false;
     std::set<std::string> notes_{};
-    std::string for_all_nodes_{};
+    std::optional<target> widest_{};                // of the groups of nodes that commands were for
+    std::string for_widest_{};                      // the name of such a command
     std::optional<std::uint64_t> missing_since_{};  // the line of a SELECT that failed
     std::optional<std::uint64_t> watched_since_{};  // the line of a WATCH, until its transaction ends
-    std::optional<std::uint64_t> left_at_{};        // offset of the first command that was read but not sent
 };
 
 }  // namespace valkeyxx::cli

@@ -4,12 +4,11 @@
 #include <algorithm>
 #include <stdexcept>
 #include <string>
-#include <utility>
 
 #include "cli/common/pipe_input.hpp"
 #include "cli/output/text.hpp"
 #include "cli/pipe/command_reader.hpp"
-#include "cli/pipe/input_warnings.hpp"
+#include "cli/pipe/expiry_guard.hpp"
 #include "cli/pipe/known_command.hpp"
 #include "cli/prompt/input_loops.hpp"
 
@@ -19,6 +18,10 @@ namespace {
 
 std::string at_line(command_reader::position at) {
     return "stdin: line " + std::to_string(at.line) + ": ";
+}
+
+[[noreturn]] void stop_before(command_reader::position at, const std::string& why) {
+    throw std::runtime_error{at_line(at) + why + "; the rest of the input has not run"};
 }
 
 void refill(command_reader& reader, pipe_input& input) {
@@ -35,10 +38,7 @@ void refill(command_reader& reader, pipe_input& input) {
 bool read_command(command_reader& reader, pipe_input& input) {
     auto found = reader.next();
     for (; found == command_reader::status::more; found = reader.next()) refill(reader, input);
-    if (found == command_reader::status::malformed) {
-        throw std::runtime_error{at_line(reader.flaw().at) + reader.flaw().what +
-                                 "; the rest of the input has not run"};
-    }
+    if (found == command_reader::status::malformed) stop_before(reader.flaw().at, reader.flaw().what);
     return found == command_reader::status::command && !is_quit(reader.words());
 }
 
@@ -52,9 +52,13 @@ void require_command(conversation& talk, const command_reader& reader) {
 struct read_so_far {
     command_reader reader;
     expiry_guard expiries{"-"};
-    std::uint64_t commands = 0;
+    bool has_run = false;
 
-    void warn() const { std::ranges::for_each(input_warnings(expiries, reader.doubts(), commands), complain); }
+    // Returns false if data may be lost.
+    bool tell() const {
+        std::ranges::for_each(reader.doubts().warnings(has_run), complain);
+        return expiries.report();
+    }
 };
 
 bool run_lines(conversation& talk, stdin_rules rules, read_so_far& read) {
@@ -68,13 +72,17 @@ bool run_lines(conversation& talk, stdin_rules rules, read_so_far& read) {
         // Without a server, each line would wait for its deadline. These two may be needed to connect.
         if (!is_any_of(words[0], {"AUTH", "HELLO"})) talk.servers();
         // Input must not be able to send the password to another host.
-        if (same_word(words[0], "CONNECT"))
-            throw std::runtime_error{at_line(reader.begin()) + "CONNECT needs a terminal: use -h and -p"};
-        const command_outcome done = talk.run(read.expiries.pass(++read.commands, words));
+        if (same_word(words[0], "CONNECT")) stop_before(reader.begin(), "CONNECT needs a terminal: use -h and -p");
+        const word_span to_send = read.expiries.pass(reader.begin().line, words);
+        if (!read.expiries.refusal().empty()) stop_before(reader.begin(), read.expiries.refusal());
+        read.has_run = true;
+        const command_outcome done = talk.run(to_send);
+        if (!talk.is_in_transaction()) read.expiries.settle();
         if (!done.has_failed) continue;
         has_failed = true;
         complain(at_line(reader.begin()) +
-                 (done.why ? done.why->message() : std::string{words[0]} + " has failed, at least in part"));
+                 without_long_name(done.why ? done.why->message()
+                                            : std::string{words[0]} + " has failed, at least in part"));
         if (rules.stops_at_error || done.stops_input) throw std::runtime_error{"the rest of the input has not run"};
     }
     if (is_first) talk.servers()->named().connect();  // no input is no success without a server
@@ -85,15 +93,13 @@ bool run_lines(conversation& talk, stdin_rules rules, read_so_far& read) {
 
 bool run_stdin(conversation& talk, stdin_rules rules) {
     read_so_far read;
-    bool has_worked = false;
     try {
-        has_worked = run_lines(talk, rules, read);
+        const bool has_worked = run_lines(talk, rules, read);
+        return read.tell() && has_worked;
     } catch (const std::exception&) {
-        read.warn();
+        read.tell();
         throw;
     }
-    read.warn();
-    return has_worked;
 }
 
 }  // namespace valkeyxx::cli::prompt

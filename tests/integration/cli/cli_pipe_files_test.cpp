@@ -1,4 +1,5 @@
 // valkeyxx pipe with the files that people have: append-only files, dumps of several databases, tables by mistake.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <ctime>
@@ -24,6 +25,10 @@
 namespace valkeyxx::testing::cli_pipe_files_test {
 
 namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
 
 struct servers {
     valkey_server source{{.extra = {"--appendonly", "yes", "--aof-use-rdb-preamble", "no"}}};
@@ -54,6 +59,11 @@ class cli_pipe_file : public ::testing::Test {
     program_result pipe(const std::string& text, const arguments& words = {}, const std::string& url = {}) {
         std::ofstream{file_, std::ios::binary} << text;
         return run(file_, words, url);
+    }
+    program_result on_stdin(const std::string& mode, const std::string& text) {
+        std::ofstream{file_, std::ios::binary} << text;
+        return run_program(
+            {"sh", "-c", R"(cat "$3" | "$0" "$1" --url "$2")", VALKEYXX_CLI, mode, url_of(single().port()), file_});
     }
     static program_result run(const std::string& file, const arguments& words = {}, const std::string& url = {}) {
         arguments all{"pipe", "--url", url.empty() ? url_of(single().port()) : url, file};
@@ -127,14 +137,104 @@ TEST_F(cli_pipe_file, passes_on_options_of_an_expiry_that_it_does_not_know) {
     EXPECT_EQ(single().admin()({"TTL", "n"}), "-1");
 }
 
-TEST_F(cli_pipe_file, sends_other_input_unchanged_and_warns_of_passed_expiries) {
-    const auto done = pipe("SET k v PXAT 5\nPERSIST k\nSET n 1 PXAT 5\nINCR n\nSET c v PXAT 5\nCOPY c d\n");
-    EXPECT_EQ(done.exit_code, 0);
-    EXPECT_EQ(single().admin()({"EXISTS", "k"}), "0");
-    for (const auto* part : {"command 1 has passed, but later commands extend it",
-                             "command 3 has passed, but later commands use", "command 5 has passed"}) {
-        EXPECT_NE(done.err.find(part), std::string::npos) << done;
+TEST_F(cli_pipe_file, stops_other_input_before_a_command_that_needs_an_expired_key) {
+    for (const char* mode : {"pipe", "prompt"}) {
+        for (const std::string later : {"PERSIST k", "INCR k", "COPY k n", "MULTI\nSET n 1\nINCR k\nEXEC"}) {
+            const auto done = on_stdin(mode, "SET k 1 PXAT 5\n" + later + "\nSET after 1\n");
+            EXPECT_EQ(done.exit_code, 1) << mode << later;
+            EXPECT_THAT(done.err,
+                        HasSubstr(std::string{later.size() > 10 ? "line 4" : "line 2"} +
+                                  ": this command needs a key that is lost, since its expiry time in line 1"));
+            EXPECT_THAT(done.err, HasSubstr(mode == std::string{"pipe"} ? "the first 15 bytes" : "NAME.aof"));
+            EXPECT_EQ(single().admin()({"DBSIZE"}), "0") << mode << later;
+        }
     }
+}
+
+TEST_F(cli_pipe_file, succeeds_if_keys_have_only_expired) {
+    const std::string text = "SET k v PXAT 5\nGET k\nSADD index k\nPEXPIREAT k 6\n";
+    for (const char* mode : {"pipe", "prompt"}) {
+        const auto done = on_stdin(mode, text);
+        EXPECT_EQ(done.exit_code, 0) << done;
+        EXPECT_THAT(done.err, HasSubstr("line 4 has passed, so such keys are gone"));
+    }
+}
+
+TEST_F(cli_pipe_file, fails_if_a_later_file_or_command_may_have_extended_an_expiry) {
+    const auto swapped = pipe("SET k v PXAT 5\nSWAPDB 0 1\nSELECT 1\nPERSIST k\n");
+    EXPECT_EQ(swapped.exit_code, 1);
+    EXPECT_THAT(swapped.err, HasSubstr("line 1 has passed, and perhaps others"));
+    file_ = folder_.file("appendonly.aof.1.base.aof");
+    const auto base = pipe("SET k v\nPEXPIREAT k 5\n");
+    EXPECT_EQ(base.exit_code, 1);
+    EXPECT_THAT(base.err, HasSubstr("join both"));
+}
+
+TEST_F(cli_pipe_file, fails_if_an_expiry_passes_while_its_extension_is_on_the_way) {
+    const auto soon = std::to_string(std::time(nullptr) + 2);
+    const auto done = pipe("SET k v EXAT " + soon + "\nDEBUG SLEEP 2.1\nPERSIST k\n", {"--deadline", "60s"});
+    EXPECT_EQ(done.exit_code, 1);
+    EXPECT_THAT(done.err, HasSubstr("in line 1 has passed"));
+}
+
+TEST_F(cli_pipe_file, stops_before_a_line_with_an_unknown_escape) {
+    for (const char* mode : {"pipe", "prompt"}) {
+        const auto done = on_stdin(mode, "SET a 'D:\\data'\nSET b \"D:\\data\"\nSET c 1\n");
+        EXPECT_EQ(done.exit_code, 1);
+        EXPECT_THAT(done.err, AllOf(HasSubstr("stdin: line 2"), HasSubstr("a backslash before 'd' is no escape")));
+        EXPECT_EQ(get(0, "a"), "D:\\data");
+        EXPECT_EQ(single().admin()({"DBSIZE"}), "1");
+    }
+}
+
+TEST_F(cli_pipe_file, shortens_the_name_of_a_huge_unknown_command) {
+    for (const char* mode : {"pipe", "prompt"}) {
+        const auto done = on_stdin(mode, "PING\n" + std::string(100'000, 'x') + " a\n");
+        EXPECT_THAT(done.err, AllOf(HasSubstr("line 2"), HasSubstr("unknown command")));
+        EXPECT_LT(done.err.size(), 2000U);
+    }
+}
+
+TEST_F(cli_pipe_file, of_a_script_is_told_of_a_missing_comma) {
+    std::ofstream{file_} << "return ARGV[1] .. '!'";
+    const std::string hint = "--eval has taken all words as keys";
+    const auto& nodes = world<servers>().cluster.url();
+    EXPECT_THAT(cli({"--url", nodes, "--eval", file_, "a", "b"}).err, AllOf(HasSubstr(hint), Not(HasSubstr("across"))));
+    EXPECT_THAT(cli({"--url", url_of(single().port()), "--eval", file_, "a,", "b"}).err, HasSubstr(hint));
+    EXPECT_THAT(cli({"--url", nodes, "--eval", file_, "a", "b", ",", "c"}).err,
+                AllOf(HasSubstr("hash tag"), Not(HasSubstr(hint)), Not(HasSubstr("across"))));
+}
+
+TEST_F(cli_pipe_file, flushes_a_cluster_only_with_all_primaries) {
+    auto& cluster = world<servers>().cluster;
+    const auto value_of = [&](const std::string& key) {
+        return cluster.node_serving(key_slot(key)).admin()({"GET", key});
+    };
+    for (const std::string& url : {cluster.url(), url_of(cluster.node(0).port())}) {
+        for (const std::string flush : {"FLUSHALL", "MULTI\nSET a 3\nFLUSHALL\nEXEC"}) {
+            const auto refused = pipe("SET a 1\nSET b 1\n" + flush + "\nSET a 2\n", {}, url);
+            EXPECT_EQ(refused.exit_code, 1);
+            EXPECT_THAT(refused.err,
+                        AllOf(HasSubstr(flush.size() > 10 ? "line 5: " : "line 3: "), HasSubstr("first 16 bytes")));
+            EXPECT_EQ(value_of("a") + value_of("b"), "11");
+        }
+        EXPECT_EQ(pipe("FLUSHALL\nINCRBY a 5\nINCRBY b 7\n", {"--all-primaries"}, url), clean(3));
+        EXPECT_EQ(value_of("a") + value_of("b"), "57");
+    }
+}
+
+TEST_F(cli_pipe_file, runs_the_commands_for_code_and_settings_on_all_primaries) {
+    SKIP_WITHOUT("FUNCTION");
+    auto& cluster = world<servers>().cluster;
+    const std::string text = R"lines(FUNCTION LOAD "#!lua name=l\nredis.register_function('f', function() return 1 end)"
+FCALL f 1 a
+FCALL f 1 b
+FUNCTION DELETE l
+SCRIPT FLUSH
+CONFIG SET maxmemory-samples 5
+DBSIZE
+)lines";
+    EXPECT_EQ(pipe(text, {"--all-primaries"}, cluster.url()), clean(7));
 }
 
 TEST_F(cli_pipe_file, selects_databases_within_a_transaction_of_a_cluster) {

@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 #include "support/saved_text.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
@@ -81,10 +82,14 @@ TEST(cli_saved_files, of_commands) {
     ways.push_back({"no-break spaces", replaced(sample, " ", "\u00a0")});
     ways.push_back({"semicolons", replaced(replaced(sample, "\"", ""), "\n", ";\n")});
     ways.push_back({"more appended in UTF-16", sample + in_units_of(2, false, "SET a 1\r\n")});
+    ways.push_back({"UTF-8 after UTF-16", in_units_of(2, false, "\ufeff" + sample + "SET a 1") + "SET b 2\n"});
+    ways.push_back({"joined without a line end", sample + "RPUSH l a\ufeffRPUSH l b\n"});
     expect_no_silent_difference(sample, ways,
                                 {{"UTF-16LE,", "has zero bytes"},
                                  {"UTF-16BE,", "has zero bytes"},
                                  {"UTF-32LE,", "has zero bytes"},
+                                 {"UTF-8 after", "UTF-8 seems to be appended"},
+                                 {"joined", "line 13, byte 156: this line has a byte-order mark"},
                                  {"Latin-1", "is not UTF-8 and was sent unchanged"},
                                  {"commas", "line 2 begins with \"SET,user:1,Ada,Lovelace\", which is not a command"},
                                  {"typographic", "line 3 has typographic quotes"},
@@ -136,6 +141,38 @@ TEST(cli_saved_files, of_a_script) {
     const auto cut_off = run(wide.substr(0, 27));
     EXPECT_EQ(cut_off.exit_code, 1);
     EXPECT_NE(cut_off.err.find("line 2, byte 26: the input ends within a character"), std::string::npos) << cut_off;
+}
+
+program_result with_stdin(const std::string& bytes, const std::string& words) {
+    const temp_dir folder;
+    std::ofstream{folder.file("input"), std::ios::binary} << bytes;
+    return run_program({"sh", "-c", R"("$0" --url "$1" )" + words + R"( <"$2")", VALKEYXX_CLI, url_of(server().port()),
+                        folder.file("input")});
+}
+
+TEST(cli_saved_files, of_a_script_on_stdin) {
+    const std::string script = "-- a city\r\nreturn 'Z\u00fcrich'\r\n";
+    const auto loaded = with_stdin(script, "-x SCRIPT LOAD");
+    ASSERT_EQ(loaded.exit_code, 0) << loaded;
+    for (const auto& saved : {"\ufeff" + replaced(script, "return", "\ufeffreturn"),
+                              in_units_of(2, false, "\ufeff" + script), in_units_of(4, true, "\ufeff" + script)}) {
+        EXPECT_EQ(with_stdin(saved, "-x script load"), loaded);
+        EXPECT_EQ(with_stdin(saved, "-X code EVAL code 0"), success("Z\u00fcrich\n"));
+        EXPECT_EQ(with_stdin(saved, "-x EVAL 'return #ARGV[1]' 0"), success(std::to_string(saved.size()) + "\n"));
+    }
+    EXPECT_EQ(with_stdin(in_units_of(2, false, script), "-x SCRIPT LOAD"),
+              failure("stdin: line 1, byte 1: the text has zero bytes; if it is in UTF-16, save it as UTF-8"));
+}
+
+TEST(cli_saved_files, of_functions_on_stdin) {
+    SKIP_WITHOUT("FUNCTION");
+    const std::string library =
+        "\ufeff#!lua name=saved\r\nredis.register_function('city', function() return 'Z\u00fcrich' end)\r\n";
+    EXPECT_EQ(with_stdin(library, "-x FUNCTION LOAD REPLACE"), success("saved\n"));
+    EXPECT_EQ(with_stdin(replaced(library, "\n", ""), "-x FUNCTION LOAD REPLACE"), success("saved\n"));
+    EXPECT_EQ(with_stdin(in_units_of(2, false, library), "-X code FUNCTION LOAD REPLACE code"), success("saved\n"));
+    EXPECT_EQ(server().admin()({"FCALL", "city", "0"}), "Z\u00fcrich");
+    server().admin()({"FUNCTION", "DELETE", "saved"});
 }
 
 TEST(cli_saved_files, of_a_value_stay_bytes) {

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <random>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "cli/output/text.hpp"
 #include "cli/pipe/command_reader.hpp"
 #include "support/saved_text.hpp"
 
@@ -99,11 +101,11 @@ std::string resp(const command_words& words) {
 
 TEST(command_reader, reads_lines_as_valkey_cli_does) {
     const auto found =
-        read("SET a b\n\n  \t \r\nset  'it\\'s \\n' \"\\x41\\xfF\\n\\\\\\\"\\q\\x4\"\r\nfoo\"bar\" x'y'\nGET \"\"");
+        read("SET a b\n\n  \t \r\nset  'it\\'s \\n' \"\\x41\\xfF\\n\\\\\\\"\\$\\ \\/\"\r\nfoo\"bar\" x'y'\nGET \"\"");
     EXPECT_EQ(found.commands,
               (std::vector<command_words>{
-                  {"SET", "a", "b"}, {"set", "it's \\n", "A\xff\n\\\"qx4"}, {"foobar", "xy"}, {"GET", ""}}));
-    EXPECT_EQ(found.begins, (std::vector<std::uint64_t>{0, 15, 54, 68}));
+                  {"SET", "a", "b"}, {"set", "it's \\n", "A\xff\n\\\"$ /"}, {"foobar", "xy"}, {"GET", ""}}));
+    EXPECT_EQ(found.begins, (std::vector<std::uint64_t>{0, 15, 55, 69}));
     EXPECT_EQ(found.lines, (std::vector<std::uint64_t>{1, 4, 5, 6}));
     EXPECT_EQ(found.flaw, "");
     EXPECT_EQ(read("GET \x01x\x80\n").commands, (std::vector<command_words>{{"GET", "\x01x\x80"}}));
@@ -298,7 +300,88 @@ TEST(command_reader, passes_byte_order_marks) {
     EXPECT_EQ(arrays.commands, two_commands);
     EXPECT_EQ(arrays.begins.front(), 3U);
     EXPECT_EQ(read(mark).commands.size(), 0U);
-    EXPECT_EQ(read("SET a " + mark + "\n").commands, (std::vector<command_words>{{"SET", "a", mark}}));
+    EXPECT_EQ(read("SET a \"" + mark + "\"\n").commands, (std::vector<command_words>{{"SET", "a", mark}}));
+}
+
+TEST(command_reader, refuses_files_that_were_joined_without_a_line_end) {
+    for (const std::string last : {"RPUSH l a", "RPUSH l a ", "RPUSH l \"a\"", "# the end", "  "}) {
+        const std::string text = "PING\n" + last + "\ufeffRPUSH l b\n";
+        EXPECT_EQ(flaw_of(text), "line 2, byte " + std::to_string(5 + last.size()) + ": " + cli::mark_within_line);
+        const auto wide = read_anyhow(in_units_of(2, false, "\ufeff" + text));
+        EXPECT_TRUE(wide.flaw.ends_with(cli::mark_within_line)) << last;
+        EXPECT_EQ(wide.commands.size(), 1U);
+    }
+}
+
+TEST(command_reader, refuses_utf8_after_utf16) {
+    for (const bool big_endian : {false, true}) {
+        for (const std::string last : {"RPUSH l a", "RPUSH l a\r\n", "# the end"}) {
+            const auto wide = in_units_of(2, big_endian, "\ufeffPING\n" + last);
+            for (const std::string more : {"SET b 2\n", "SET b 22\n", "DEL bb", "ping\r\n", "SET z \u00fc\n"}) {
+                const auto found = read_anyhow(wide + more);
+                EXPECT_NE(found.flaw.find("UTF-8 seems to be appended"), std::string::npos) << last << more;
+                EXPECT_EQ(found.commands.size(), last.ends_with('\n') ? 2U : 1U);
+            }
+        }
+        // All bytes of the first value are ASCII, and one is a line feed.
+        for (const std::string value : {"\u4e0a\u6d77", "\u5317\u4eac", "\u041c\u043e\u0441\u043a\u0432\u0430"}) {
+            EXPECT_EQ(read_anyhow(in_units_of(2, big_endian, "\ufeffSET city " + value)).commands,
+                      (std::vector<command_words>{{"SET", "city", value}}));
+        }
+    }
+}
+
+TEST(command_reader, refuses_an_unknown_escape_before_a_letter_or_digit) {
+    EXPECT_EQ(flaw_of("PING\nSET p \"D:\\data\"\n"),
+              R"(line 2, byte 14: a backslash before 'd' is no escape: write \\ for a backslash, \xHH for a byte, and )"
+              "other characters as they are");
+    for (const std::string rest : {"u00eb", "0", "101", "f", "N", "x", "x4", "x4g", "x-1", "X41", "\u00dcbung"}) {
+        EXPECT_NE(flaw_of("SET k \"\\" + rest + "\"").find("is no escape"), std::string::npos) << rest;
+        EXPECT_NE(flaw_of("\"SET k \"\"\\" + rest + "\"\"\"").find("is no escape"), std::string::npos) << rest;
+        for (const std::string quote : {"'", ""}) {
+            EXPECT_EQ(read(("SET k " + quote).append("\\").append(rest).append(quote)).commands,
+                      (std::vector<command_words>{{"SET", "k", "\\" + rest}}));
+        }
+    }
+}
+
+TEST(command_reader, refuses_words_that_only_typographic_quotes_hold_together) {
+    for (const std::string words : {"\u201ca b\u201d", "\u2018it\u2019s a b\u2019 c", "\u201e a \u201c"}) {
+        EXPECT_EQ(flaw_of("RPUSH l " + words),
+                  R"(line 1, byte 8: typographic quotes do not keep words together: use "straight quotes")");
+    }
+    for (const std::string words :
+         {"\u201ca\u201d \u201cb\u201d", "\"\u201ca b\u201d\"", "\u2019tis dogs", "a\u2019 b\u2019"})
+        EXPECT_EQ(flaw_of("RPUSH l " + words), "") << words;
+}
+
+std::string random_word(std::mt19937& random) {
+    static const std::vector<std::string> awkward{"\\", "\"", "'", " ", "\r",     "\n",    "x",
+                                                  "n",  "4",  "#", "*", "\ufeff", "\u201c"};
+    std::string word;
+    for (auto left = random() % 8; left != 0; --left) {
+        word += random() % 4 == 0 ? std::string(1, static_cast<char>(random())) : awkward[random() % awkward.size()];
+    }
+    return word;
+}
+
+TEST(command_reader, reads_back_any_words_that_the_program_has_quoted) {
+    for (std::uint32_t seed = 0; seed < 200; ++seed) {
+        std::mt19937 random{seed};
+        std::vector<command_words> commands(5, {"RPUSH"});
+        std::string text;
+        for (auto& words : commands) {
+            std::string line = words[0];
+            for (int i = 0; i < 3; ++i) line += " " + cli::quoted_text(words.emplace_back(random_word(random)));
+            text += random() % 2 == 0 ? line : "\"" + replaced(line, "\"", "\"\"") + "\"";
+            text += random() % 2 == 0 ? "\n" : "\r\n";
+        }
+        for (const auto& saved : {text, in_units_of(2, seed % 2 == 0, "\ufeff" + text)}) {
+            const auto found = read(saved, 1 + random() % 9, 1 + random() % 64);
+            ASSERT_EQ(found.flaw, "") << "seed " << seed << ": " << text;
+            ASSERT_EQ(found.commands, commands) << "seed " << seed << ": " << text;
+        }
+    }
 }
 
 TEST(command_reader, converts_text_by_its_mark) {
@@ -370,7 +453,7 @@ doubts doubts_about(std::string_view input) {
     feed(reader, input, input.size());
     reader.end_input();
     while (reader.next() == status::command) continue;
-    return reader.doubts();
+    return reader.doubts().found();
 }
 
 TEST(command_reader, notices_lines_in_the_code_page_of_a_computer) {

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <optional>
 #include <string>
 
 #include "cli/common/split.hpp"
@@ -14,7 +15,7 @@ namespace {
 std::string outlived(const std::string& commands) {
     constexpr std::chrono::seconds now{100};
     std::string found;
-    cli::expiry_ledger ledger{[&found](const auto& one) { found += std::to_string(one.command); }};
+    cli::expiry_ledger ledger{[&found](const auto& one) { found += std::to_string(one.line); }};
     std::uint64_t number = 0;
     for (const auto line : cli::parts_of(commands, ";")) ledger.add(++number, cli::parts_of(line, " "), now);
     const auto& other = ledger.earliest_other();
@@ -34,6 +35,27 @@ TEST(expiry_ledger, knows_each_way_to_set_and_to_extend) {
              {"", ";INCR k", ";UNLINK a k;PERSIST k", ";SET k w", ";SELECT 1;PERSIST k", ";RENAME n k;PERSIST k"}) {
             EXPECT_EQ(outlived(set + later), "") << set << later;
         }
+    }
+}
+
+// Whether the last command needs a key whose time has passed.
+bool needs_lost_key(const std::string& commands) {
+    constexpr std::chrono::seconds now{100};
+    cli::expiry_ledger ledger;
+    std::optional<cli::expiry_ledger::expiry> needed;
+    for (const auto line : cli::parts_of(commands, ";")) needed = ledger.add(1, cli::parts_of(line, " "), now);
+    return needed && needed->time < now;
+}
+
+TEST(expiry_ledger, knows_which_commands_need_a_key) {
+    for (const std::string later :
+         {"INCR k", "PERSIST k", "EXPIREAT k 101", "SET k w XX", "SET k w KEEPTTL", "COPY k n", "RENAME k n",
+          "SUNIONSTORE n k", "JSON.SET k . 1", "EXPIREAT k 6;PERSIST k"}) {
+        EXPECT_TRUE(needs_lost_key("SET k v PXAT 5;" + later)) << later;
+    }
+    for (const std::string later : {"GET k", "TTL k", "DEL k", "SET k w", "SADD index k", "PUBLISH gone k", "INCR n",
+                                    "EXPIREAT k 6", "DEL k;INCR k", "SELECT 1;INCR k"}) {
+        EXPECT_FALSE(needs_lost_key("SET k v PXAT 5;" + later)) << later;
     }
 }
 
