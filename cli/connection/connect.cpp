@@ -55,13 +55,6 @@ void keep_at_server(config& settings) {
     if (settings.replicas.empty()) settings.max_staleness = std::chrono::hours{1};
 }
 
-// PUBLISH makes a client follow a server that has become a replica, whatever its settings are.
-client& still_at(client& server, const endpoint& address) {
-    if (!has_left(server, address)) return server;
-    throw exception{
-        error{errc::unknown_node, address.text() + " has become a replica: connect again, or to its primary"}};
-}
-
 // Valkey 8 answers reads only after READONLY, which older servers refuse. And a refused write is not worth repeating.
 void adapt_to_replica(config& settings, node_link& link, const time_limit& limit) {
     const auto role = link.run(raw("ROLE").within(limit.left()));
@@ -112,8 +105,11 @@ const named_node* any_client::named(const time_limit& limit, const std::string& 
 
 client& any_client::get(const time_limit& limit) {
     if (nodes_) return *nodes_;
-    const bool must_stay = redirects_ == redirects::refused && settings_.service.empty() && settings_.replicas.empty();
-    if (server_) return must_stay ? still_at(*server_, settings_.seeds.front()) : *server_;
+    if (server_) {
+        const std::string why = redirects_ == redirects::refused ? departure_of(*server_, settings_) : "";
+        if (!why.empty()) throw exception{error{errc::unknown_node, why}};
+        return *server_;
+    }
     if (const named_node* node = named_ ? &*named_ : named(limit)) {
         if (node->refusal) throw exception{*node->refusal};
         replace_wrong_address(settings_, *node, limit);
@@ -133,6 +129,13 @@ situation any_client::situation_for(std::optional<endpoint> address) const {
 
 client any_client::take() && {
     return with([](client& made) { return std::move(made); });
+}
+
+std::string departure_of(const client& server, const config& settings) {
+    if (settings.cluster || !settings.service.empty() || !settings.replicas.empty()) return "";
+    const endpoint& named = settings.seeds.front();
+    return has_left(server, named) ? named.text() + " has become a replica: connect to it again, or to its primary"
+                                   : "";
 }
 
 any_client connected(const config& settings, redirects rule) {

@@ -56,7 +56,11 @@ class any_client {
     std::optional<client> server_{};
 };
 
-/// The same, connected. Throws `exception`.
+/// After PUBLISH, the client of a single server follows a demoted server to its primary even if it refuses redirects.
+/// Returns why it must not be used then; else empty.
+std::string departure_of(const client& server, const config& settings);
+
+/// An any_client that is connected. Throws `exception`.
 any_client connected(const config& settings, redirects rule = redirects::followed);
 
 }  // namespace valkeyxx::cli

@@ -117,6 +117,22 @@ TEST(cli_scope, the_prompt_stays_at_a_server_that_becomes_a_replica) {
     EXPECT_EQ(primary.admin()({"DBSIZE"}), "2");
 }
 
+TEST(cli_scope, publishing_leads_no_later_write_to_the_primary_of_a_demoted_server) {
+    valkey_server primary;
+    valkey_server named;
+    primary.wait();
+    named.wait();
+    primary.admin()({"SET", "kept", "v"});
+    // The pauses are part of the load: a client that publishes checks its server every five seconds.
+    const std::string script = R"({ echo PUBLISH a b; echo REPLICAOF 127.0.0.1 $2
+        for i in 1 2 3 4 5 6 7 8; do sleep 1; echo PUBLISH a b; done
+        sleep 1; echo FLUSHALL; } | "$0" pipe --chunk 1 --url "$1")";
+    const auto done =
+        run_program({"sh", "-c", script, VALKEYXX_CLI, url_of(named.port()), std::to_string(primary.port())});
+    EXPECT_EQ(done.exit_code, 1) << done;
+    EXPECT_EQ(primary.admin()({"GET", "kept"}), "v");
+}
+
 TEST(cli_scope, a_service_changes_at_its_primary_and_names_the_option_for_replicas) {
     sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = std::chrono::minutes{3}}};
     set.wait();
