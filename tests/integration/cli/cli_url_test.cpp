@@ -225,8 +225,7 @@ TEST(cli_exec_node_of_the_url, is_named_for_what_may_end_it) {
     for (const auto& url : {two, world<servers>().watched.url()}) {
         for (const std::string name : {"SHUTDOWN", "debug"}) {
             EXPECT_EQ(cli({"exec", "--url", url, name, "SLEEP", "0"}),
-                      failure((name == "debug" ? "DEBUG" : name) +
-                              " needs a node: use --node HOST:PORT (see valkeyxx exec --help)"));
+                      failure(name + " needs a node: use --node HOST:PORT (see valkeyxx exec --help)"));
         }
     }
     const auto one = cli({"exec", "--url", url_of(cluster().node(1).port()), "DEBUG", "SLEEP", "0"});
