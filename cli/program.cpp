@@ -14,23 +14,11 @@
 
 #include <valkeyxx/version.hpp>
 
-#include "cli/bench/bench.hpp"
-#include "cli/doctor/doctor.hpp"
-#include "cli/exec/exec.hpp"
-#include "cli/monitor/monitor.hpp"
 #include "cli/options/familiar_words.hpp"
 #include "cli/options/misplaced_key.hpp"
 #include "cli/options/misplaced_url.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/text.hpp"
-#include "cli/pipe/pipe.hpp"
-#include "cli/playground/playground.hpp"
-#include "cli/prompt/prompt.hpp"
-#include "cli/pubsub/pubsub.hpp"
-#include "cli/sample/sample.hpp"
-#include "cli/scan/scan.hpp"
-#include "cli/sentinel/sentinel.hpp"
-#include "cli/top/top.hpp"
-#include "cli/topology/topology.hpp"
 
 namespace {
 
@@ -76,19 +64,11 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
     CLI::App program{"Valkey clusters from the command line.", "valkeyxx"};
     program.set_version_flag("--version", "valkeyxx " + std::string{valkeyxx::version}, "Print the version and exit");
     program.require_subcommand(1);
-    const valkeyxx::cli::prompt::subcommand prompt{program};
-    const valkeyxx::cli::exec exec{program};
-    const valkeyxx::cli::scan scan{program};
-    const valkeyxx::cli::pipe pipe{program};
-    const valkeyxx::cli::bench bench{program};
-    const valkeyxx::cli::doctor::subcommand doctor{program};
-    const valkeyxx::cli::sample::subcommand sample{program};
-    const valkeyxx::cli::top::subcommand top{program};
-    const valkeyxx::cli::topology topology{program};
-    const valkeyxx::cli::sentinel::subcommand sentinel{program};
-    const valkeyxx::cli::pubsub pubsub{program};
-    const valkeyxx::cli::monitoring monitor{program};
-    const valkeyxx::cli::playground::subcommand playground{program};
+    std::vector<subcommand_ptr> subcommands;
+    for (const auto add : {add_prompt, add_exec, add_scan, add_pipe, add_bench, add_doctor, add_sample, add_top,
+                           add_topology, add_sentinel, add_pubsub, add_monitor, add_playground}) {
+        subcommands.push_back(add(program));
+    }
     program.footer(  // here, since subcommands would inherit it
         "Without a subcommand, command lines of valkey-cli work: a command, --scan, --pipe, --eval, --bigkeys, "
         "--memkeys, --hotkeys, --stat, --latency, or only a server, for the prompt.\n"
@@ -97,19 +77,9 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
         auto words = valkeyxx::cli::own_words(program, given, ::isatty(STDIN_FILENO) != 0);
         std::reverse(words.begin(), words.end());  // CLI11 expects them in reverse order
         program.parse(std::move(words));
-        if (prompt.chosen()) return prompt.run();
-        if (exec.chosen()) return exec.run();
-        if (scan.chosen()) return scan.run();
-        if (pipe.chosen()) return pipe.run();
-        if (bench.chosen()) return bench.run();
-        if (doctor.chosen()) return doctor.run();
-        if (sample.chosen()) return sample.run();
-        if (top.chosen()) return top.run();
-        if (topology.chosen()) return topology.run();
-        if (sentinel.chosen()) return sentinel.run();
-        if (pubsub.chosen()) return pubsub.run();
-        if (monitor.chosen()) return monitor.run();
-        if (playground.chosen()) playground.run();
+        for (const subcommand_ptr& one : subcommands) {
+            if (one->chosen()) return one->run();
+        }
         return 0;
     } catch (const CLI::Success& asked) {  // --help or --version
         return program.exit(asked);

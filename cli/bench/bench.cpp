@@ -1,22 +1,20 @@
-// The options of bench.
-#include "cli/bench/bench.hpp"
-
-#include <algorithm>
+// valkeyxx bench: runs a load on the servers, and reports throughput, latency and errors.
 #include <array>
 #include <cmath>
 #include <optional>
 #include <random>
-#include <span>
+#include <string>
 #include <utility>
-
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/hex.hpp"
 #include "cli/bench/bench_measure.hpp"
+#include "cli/bench/bench_plan.hpp"
 #include "cli/bench/bench_plot.hpp"
 #include "cli/bench/plot_file.hpp"
 #include "cli/common/decimal.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
+#include "cli/options/word_choice.hpp"
 #include "cli/output/show.hpp"
 
 namespace valkeyxx::cli {
@@ -25,20 +23,6 @@ namespace {
 
 constexpr std::array<std::string_view, 3> modes{"sync", "pipeline", "async"};
 constexpr std::array<std::string_view, 4> command_names{"get", "set", "incr", "mix"};
-
-// The index of a word in a list, which is the value of its enumerator.
-std::size_t index_in(std::span<const std::string_view> list, std::string_view word) {
-    return static_cast<std::size_t>(std::ranges::find(list, word) - list.begin());
-}
-
-CLI::Validator one_of(std::span<const std::string_view> list) {
-    const auto check = [list](const std::string& word) {
-        std::string names;
-        for (const auto name : list) names.append(names.empty() ? "" : ", ").append(name);
-        return index_in(list, word) < list.size() ? "" : "\"" + word + "\" is not one of " + names;
-    };
-    return CLI::Validator{check, "", "word"};
-}
 
 // A number above 0 and at most a billion.
 std::optional<double> parse_positive(const std::string& text) {
@@ -53,8 +37,32 @@ std::string check_positive(const std::string& text) {
 
 }  // namespace
 
+class bench final : public subcommand_base {
+  public:
+    explicit bench(CLI::App& program);
+
+    /// Measures, writes the report to stdout, and returns the exit code: 0 if there was no error. Ends early on SIGINT,
+    /// SIGTERM or SIGHUP.
+    [[nodiscard]] int run() const override;
+
+  private:
+    void add_load_options();
+    void add_amount_options();
+    [[nodiscard]] bench_plan plan() const;
+
+    connection_options connection_;
+    std::string mode_ = "sync";
+    std::string command_ = "mix";
+    std::string seconds_ = "10";
+    std::string rate_;
+    std::string plot_;
+    bench_plan plan_;
+    bool json_ = false;
+    bool verbose_ = false;
+};
+
 bench::bench(CLI::App& program)
-    : app_{*program.add_subcommand("bench", "Run a load on the servers and measure throughput, latency and errors")} {
+    : subcommand_base{program, "bench", "Run a load on the servers and measure throughput, latency and errors"} {
     app_.footer(
         "Each value is derived from its key, so the replies to GET are checked. Each run uses new keys and removes "
         "them at its end, unless --prefix is given. The exit code is 0 only if nothing failed.\n"
@@ -153,3 +161,7 @@ int bench::run() const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_bench(CLI::App& program) {
+    return std::make_unique<bench>(program);
+}

@@ -1,18 +1,21 @@
-#include "cli/doctor/doctor.hpp"
-
+// valkeyxx doctor: finds what is wrong with the servers, and says what to do.
 #include <algorithm>
+#include <optional>
 #include <stdexcept>
-
-#include <CLI/CLI.hpp>
+#include <string>
 
 #include "cli/doctor/examine.hpp"
 #include "cli/doctor/report.hpp"
 #include "cli/doctor/rights_probe.hpp"
+#include "cli/doctor/rules/promise.hpp"
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/doctor/step_login.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
+#include "cli/sample/sample_options.hpp"
 #include "cli/sample/sampler.hpp"
 
 namespace valkeyxx::cli::doctor {
@@ -67,8 +70,27 @@ void sample_primaries(const config& settings, const layout& plan, const sample::
 
 }  // namespace
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+
+    /// Returns 0 without findings, 2 for warnings and 3 for critical ones, and 4 if --require is not met. Throws if it
+    /// may not examine any node.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] std::optional<promise> promise_to_check(const config& settings) const;
+
+    connection_options connection_;
+    sample::sample_plan keys_{};
+    bool json_ = false;
+    std::string required_;
+    std::string writer_;
+    bool restarts_late_ = false;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("doctor", "Find what is wrong with the servers, and say what to do")} {
+    : subcommand_base{program, "doctor", "Find what is wrong with the servers, and say what to do"} {
     app_.footer(
         "It only reads. Exit code: 0 no findings, 2 warnings, 3 critical findings, 1 it could not examine the "
         "servers, 4 --require is not met.\n"
@@ -137,3 +159,7 @@ int subcommand::run() const {
 }
 
 }  // namespace valkeyxx::cli::doctor
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_doctor(CLI::App& program) {
+    return std::make_unique<doctor::subcommand>(program);
+}

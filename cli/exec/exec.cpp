@@ -1,20 +1,21 @@
-// The options of exec, and the commands that it refuses.
-#include "cli/exec/exec.hpp"
-
+// valkeyxx exec: runs one command, and prints its reply or the reply of each node.
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdint>
 #include <stdexcept>
+#include <string>
 #include <thread>
 #include <utility>
-
-#include <CLI/CLI.hpp>
+#include <vector>
 
 #include "base/same_word.hpp"
 #include "cli/common/pipe_input.hpp"
 #include "cli/common/text_file.hpp"
+#include "cli/exec/run_options.hpp"
 #include "cli/options/duration.hpp"
 #include "cli/options/misplaced_url.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/text.hpp"
 
 namespace valkeyxx::cli {
@@ -105,8 +106,27 @@ int run_and_report(command_runner& runner, std::span<const std::string_view> com
 
 }  // namespace
 
+class exec final : public subcommand_base {
+  public:
+    explicit exec(CLI::App& program);
+
+    /// Runs the command, writes the reply to stdout, and returns the exit code: 1 if one of several nodes or runs
+    /// failed.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] std::vector<std::string> command_words() const;
+
+    run_options options_;
+    bool last_from_stdin_ = false;
+    std::string tag_from_stdin_;
+    std::string script_file_;
+    std::int64_t runs_ = 1;
+    std::string pause_ = "0";
+};
+
 exec::exec(CLI::App& program)
-    : app_{*program.add_subcommand("exec", "Run one command and print its reply: exec [OPTIONS] CMD [ARG...]")},
+    : subcommand_base{program, "exec", "Run one command and print its reply: exec [OPTIONS] CMD [ARG...]"},
       options_{app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s)"} {
     app_.prefix_command();  // everything after CMD belongs to the command, even if it looks like an option
     app_.footer(
@@ -159,3 +179,7 @@ int exec::run() const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_exec(CLI::App& program) {
+    return std::make_unique<exec>(program);
+}

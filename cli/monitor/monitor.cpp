@@ -1,17 +1,20 @@
-// Commands of other clients as lines.
-#include "cli/monitor/monitor.hpp"
-
+// valkeyxx monitor: the commands that servers run, as they run them.
 #include <chrono>
+#include <cstddef>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <valkeyxx/command_monitor.hpp>
+#include <valkeyxx/target.hpp>
 
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/node_choice.hpp"
 #include "cli/connection/time_limit.hpp"
 #include "cli/monitor/monitor_feeds.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/feed_text.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
@@ -26,8 +29,28 @@ constexpr std::size_t most_at_once = 65'536;  // bytes of output, before signals
 
 }  // namespace
 
+class monitoring final : public subcommand_base {
+  public:
+    explicit monitoring(CLI::App& program);
+
+    /// Prints commands until Ctrl-C, or until as many as asked for have come. Returns the exit code: 1 if a node
+    /// refused or is not there.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] target chosen_target() const;
+    void report_dropped(std::uint64_t count, std::string& lines) const;
+
+    connection_options connection_;
+    std::vector<std::string> nodes_;
+    bool all_primaries_ = false;
+    bool all_replicas_ = false;
+    bool json_ = false;
+    std::size_t count_ = 0;
+};
+
 monitoring::monitoring(CLI::App& program)
-    : app_{*program.add_subcommand("monitor", "Print the commands that the servers run for all their clients")} {
+    : subcommand_base{program, "monitor", "Print the commands that the servers run for all their clients"} {
     connection_.add_cluster(app_, "Time limit for connecting, such as 250ms or 5s (default: 5s)");
     auto* named = app_.add_option("--node", nodes_, "Only this node; can be given several times")
                       ->type_name("HOST:PORT")
@@ -94,3 +117,7 @@ int monitoring::run() const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_monitor(CLI::App& program) {
+    return std::make_unique<monitoring>(program);
+}

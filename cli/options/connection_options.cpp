@@ -1,48 +1,29 @@
 // From options to a client's configuration.
 #include "cli/options/connection_options.hpp"
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
 #include <optional>
 #include <string_view>
-#include <utility>
 
 #include "cli/options/duration.hpp"
 #include "cli/options/misplaced_key.hpp"
 #include "cli/options/password.hpp"
+#include "cli/options/word_choice.hpp"
 
 namespace valkeyxx::cli {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, read_from>, 6> readers{{
-    {"primary", read_from::primary},
-    {"prefer-replica", read_from::prefer_replica},
-    {"round-robin", read_from::round_robin},
-    {"random", read_from::random},
-    {"lowest-latency", read_from::lowest_latency},
-    {"same-zone", read_from::same_zone},
-}};
-
-std::optional<read_from> parse_reader(std::string_view text) {
-    const auto* found = std::find_if(readers.begin(), readers.end(), [text](auto& r) { return r.first == text; });
-    if (found == readers.end()) return std::nullopt;
-    return found->second;
-}
+// In the order of read_from.
+constexpr std::array<std::string_view, 6> readers{"primary", "prefer-replica", "round-robin",
+                                                  "random",  "lowest-latency", "same-zone"};
 
 std::string check_duration(const std::string& text) {
     if (parse_duration(text)) return {};
     return "\"" + text + "\" is not a duration such as 250ms or 5s";
-}
-
-std::string check_reader(const std::string& text) {
-    if (parse_reader(text)) return {};
-    std::string names;
-    for (const auto& [name, _] : readers) names.append(names.empty() ? "" : ", ").append(name);
-    return "\"" + text + "\" is not one of " + names;
 }
 
 std::string check_not_empty(const std::string& text) {
@@ -113,7 +94,7 @@ void connection_options::add_reads(CLI::App& app) {
            "Which nodes serve reads: primary (the default), prefer-replica, round-robin, random, lowest-latency or "
            "same-zone")
         ->type_name("NODES")
-        ->check(CLI::Validator{check_reader, "", "reader"});
+        ->check(one_of(readers));
     app.add_option("--availability-zone", zone_, "Availability zone of this program, for --read-from same-zone")
         ->type_name("ZONE");
 }
@@ -149,7 +130,7 @@ config connection_options::settings(const std::string& last_url) const {
     }
     transport_.apply(settings);
     refuse_keys_in_paths(settings);
-    if (!read_from_.empty()) settings.reads = *parse_reader(read_from_);
+    if (!read_from_.empty()) settings.reads = static_cast<read_from>(index_in(readers, read_from_));
     if (!zone_.empty()) settings.availability_zone = zone_;
     if (settings.reads == read_from::same_zone && settings.availability_zone.empty()) {
         throw CLI::ValidationError{"reading from the same zone requires --availability-zone ZONE"};

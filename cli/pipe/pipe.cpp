@@ -1,15 +1,14 @@
-#include "cli/pipe/pipe.hpp"
-
+// valkeyxx pipe: runs many commands from a file or a pipe, as fast as the servers accept them.
 #include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
+#include <cstddef>
 #include <map>
 #include <string>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
 #include "cli/pipe/command_feed.hpp"
@@ -53,8 +52,26 @@ void tell_end(const command_feed& feed) {
 
 }  // namespace
 
+class pipe final : public subcommand_base {
+  public:
+    explicit pipe(CLI::App& program);
+
+    /// Runs the commands until the input ends or is malformed, or until SIGINT, SIGTERM or SIGHUP. Writes a summary of
+    /// their outcomes to stdout, and returns the exit code: 0 if all succeeded.
+    [[nodiscard]] int run() const override;
+
+  private:
+    connection_options connection_;
+    std::string file_ = "-";
+    std::size_t chunk_ = 1000;
+    bool all_primaries_ = false;
+    bool force_ = false;
+    bool json_ = false;
+    bool progress_ = false;
+};
+
 pipe::pipe(CLI::App& program)
-    : app_{*program.add_subcommand("pipe", "Run the commands of a file or pipe: pipe [OPTIONS] [FILE]")} {
+    : subcommand_base{program, "pipe", "Run the commands of a file or pipe: pipe [OPTIONS] [FILE]"} {
     app_.footer(
         "The input contains commands as lines, quoted as for valkey-cli (SET \"two words\" \"\\x00\"), or as RESP "
         "arrays (*3\\r\\n$3\\r\\nSET...), as in the append-only file of a server. Lines that start with # are "
@@ -99,3 +116,7 @@ int pipe::run() const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_pipe(CLI::App& program) {
+    return std::make_unique<pipe>(program);
+}

@@ -1,16 +1,15 @@
-// The options of playground.
-#include "cli/playground/playground.hpp"
-
+// valkeyxx playground: a temporary cluster, or servers with sentinels, on this machine.
+#include <cstdint>
 #include <cstdlib>
 #include <stdexcept>
-
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <string>
+#include <vector>
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/print.hpp>
 
 #include "cli/common/file_limit.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/playground/control_socket.hpp"
 #include "cli/playground/fault_service.hpp"
@@ -30,8 +29,24 @@ std::uint16_t playground_port_from_environment() {
 
 }  // namespace
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+
+    /// Runs the servers as run_playground() does, or sends a fault to a playground that runs.
+    [[nodiscard]] int run() const override;
+
+  private:
+    int primaries_ = 3;
+    int replicas_ = 1;
+    bool sentinel_ = false;
+    bool proxies_ = false;
+    std::uint16_t port_ = 0;
+    std::vector<std::string> fault_;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("playground", "Run a temporary cluster on this machine until Ctrl-C")} {
+    : subcommand_base{program, "playground", "Run a temporary cluster on this machine until Ctrl-C"} {
     auto* shards =
         app_.add_option("--primaries", primaries_, "Number of shards")->capture_default_str()->check(CLI::Range{1, 30});
     app_.add_option("--replicas", replicas_, "Number of replicas of each shard")
@@ -52,7 +67,7 @@ subcommand::subcommand(CLI::App& program)
         fault_help() + "Example: valkeyxx playground --port 7000 kill-primary user:1");
 }
 
-void subcommand::run() const {
+int subcommand::run() const {
     if (fault_.empty()) {
         raise_file_limit();  // a proxy has two descriptors for each connection
         run_playground({.sentinel = sentinel_,
@@ -60,12 +75,18 @@ void subcommand::run() const {
                         .replicas = replicas_,
                         .first_port = port_,
                         .proxies = proxies_});
-        return;
+    } else if (fault_.front() == "help") {
+        write_result(fault_help());
+    } else {
+        check_fault(fault_);
+        const std::uint16_t port = port_ != 0 ? port_ : playground_port_from_environment();
+        write_result(to_line(ask_playground(port, fault_)) + "\n");
     }
-    if (fault_.front() == "help") return write_result(fault_help());
-    check_fault(fault_);
-    const std::uint16_t port = port_ != 0 ? port_ : playground_port_from_environment();
-    write_result(to_line(ask_playground(port, fault_)) + "\n");
+    return 0;
 }
 
 }  // namespace valkeyxx::cli::playground
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_playground(CLI::App& program) {
+    return std::make_unique<playground::subcommand>(program);
+}

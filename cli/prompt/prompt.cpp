@@ -1,17 +1,27 @@
-#include "cli/prompt/prompt.hpp"
-
+// valkeyxx prompt: runs the commands that a user types, or the lines of stdin.
 #include <unistd.h>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "cli/exec/run_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/text.hpp"
 #include "cli/prompt/input_loops.hpp"
 
 namespace valkeyxx::cli::prompt {
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+
+    /// Returns the exit code: 1 if stdin is not a terminal and a command has failed.
+    [[nodiscard]] int run() const override;
+
+  private:
+    run_options options_;
+    bool force_ = false;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("prompt", "Run the commands that you type, or the lines of stdin; the default")},
+    : subcommand_base{program, "prompt", "Run the commands that you type, or the lines of stdin; the default"},
       options_{app_, "Time limit for each command, such as 250ms or 5s (default: 5s)"} {
     app_.add_flag("--force", force_, "Run stdin even if it does not start with a command of the server");
     app_.footer(
@@ -45,3 +55,7 @@ int subcommand::run() const {
 }
 
 }  // namespace valkeyxx::cli::prompt
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_prompt(CLI::App& program) {
+    return std::make_unique<prompt::subcommand>(program);
+}

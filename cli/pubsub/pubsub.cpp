@@ -1,18 +1,20 @@
-// Prints subscriptions as lines.
-#include "cli/pubsub/pubsub.hpp"
-
+// valkeyxx pubsub: subscribes to channels, patterns, shard channels and keyspace notifications, and publishes messages.
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <map>
+#include <string>
 #include <string_view>
-
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <vector>
 
 #include <valkeyxx/commands/pubsub.hpp>
+#include <valkeyxx/subscriber.hpp>
 
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/connect.hpp"
 #include "cli/connection/time_limit.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/date.hpp"
 #include "cli/output/feed_text.hpp"
 #include "cli/output/show.hpp"
@@ -40,8 +42,38 @@ std::string json_of(const message& m) {
 
 }  // namespace
 
+class pubsub final : public subcommand_base {
+  public:
+    explicit pubsub(CLI::App& program);
+
+    /// Publishes, or prints messages until Ctrl-C or until the requested number has arrived. Returns the exit code: 1
+    /// if a subscription was refused.
+    [[nodiscard]] int run() const override;
+
+  private:
+    CLI::App& add(const std::string& name, const std::string& help, const std::string& of);
+    CLI::App& add_publisher(const std::string& name, const std::string& help);
+    [[nodiscard]] config settings() const;
+    [[nodiscard]] int publish() const;
+    [[nodiscard]] int listen() const;
+    void subscribe(subscriber& feed) const;
+
+    std::map<const CLI::App*, connection_options> connections_{};  // before the subcommands, which fill it
+    CLI::App& sub_;
+    CLI::App& psub_;
+    CLI::App& ssub_;
+    CLI::App& keyspace_;
+    CLI::App& pub_;
+    CLI::App& spub_;
+    bool json_ = false;
+    std::size_t count_ = 0;
+    std::vector<std::string> names_;
+    std::string channel_;
+    std::string message_;
+};
+
 pubsub::pubsub(CLI::App& program)
-    : app_{*program.add_subcommand("pubsub", "Subscribe to channels, or publish to one")},
+    : subcommand_base{program, "pubsub", "Subscribe to channels, or publish to one"},
       sub_{add("sub", "Subscribe to channels", "CHANNEL")},
       psub_{add("psub", "Subscribe to the channels that match patterns", "PATTERN")},
       ssub_{add("ssub", "Subscribe to shard channels", "CHANNEL")},
@@ -143,3 +175,7 @@ int pubsub::listen() const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_pubsub(CLI::App& program) {
+    return std::make_unique<pubsub>(program);
+}

@@ -1,18 +1,30 @@
-#include "cli/sample/sample.hpp"
-
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+// valkeyxx sample: finds the biggest and the most used keys of all primaries.
 #include "cli/connection/survey.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
+#include "cli/sample/sample_options.hpp"
 #include "cli/sample/sample_report.hpp"
 #include "cli/sample/sampler.hpp"
 
 namespace valkeyxx::cli::sample {
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+
+    /// Returns 0 if no primary has failed.
+    [[nodiscard]] int run() const override;
+
+  private:
+    connection_options connection_;
+    sample_plan keys_{};
+    bool json_ = false;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("sample", "Find the biggest and the most used keys of all primaries")} {
+    : subcommand_base{program, "sample", "Find the biggest and the most used keys of all primaries"} {
     app_.footer(
         "Without --hot-keys, it looks for big keys. Ctrl-C prints what it has found so far.\n"
         "Example: valkeyxx sample --big-keys --url valkey://127.0.0.1:7000");
@@ -47,3 +59,7 @@ int subcommand::run() const {
 }
 
 }  // namespace valkeyxx::cli::sample
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_sample(CLI::App& program) {
+    return std::make_unique<sample::subcommand>(program);
+}

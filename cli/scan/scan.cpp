@@ -1,20 +1,21 @@
-#include "cli/scan/scan.hpp"
-
+// valkeyxx scan: prints the names of all keys, or counts them.
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include <valkeyxx/client.hpp>
 #include <valkeyxx/scan.hpp>
+#include <valkeyxx/scan_options.hpp>
 #include <valkeyxx/slot.hpp>
 
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/connect.hpp"
+#include "cli/options/connection_options.hpp"
 #include "cli/options/duration.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/status_line.hpp"
 #include "cli/output/text.hpp"
 #include "cli/scan/key_output.hpp"
@@ -31,7 +32,33 @@ std::string check_count(const std::string& text) {
 
 }  // namespace
 
-scan::scan(CLI::App& program) : app_{*program.add_subcommand("scan", "Print the names of all keys, or count them")} {
+class scan final : public subcommand_base {
+  public:
+    explicit scan(CLI::App& program);
+
+    /// Writes keys or counts to stdout, until SIGINT, SIGTERM or SIGHUP. Returns the exit code: 0 if all keys were
+    /// found.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] key_scan_options options(bool unique) const;
+    [[nodiscard]] int run(client& nodes, bool one_server) const;
+
+    connection_options connection_;
+    std::string match_ = "*";
+    std::string type_;
+    std::string cursor_;
+    std::string separator_;
+    std::string pause_ = "0";
+    std::int64_t count_ = 1000;
+    std::size_t parallel_ = 1;
+    bool unique_ = false;
+    bool count_only_ = false;
+    bool json_ = false;
+    CLI::Option* prefix_option_ = nullptr;
+};
+
+scan::scan(CLI::App& program) : subcommand_base{program, "scan", "Print the names of all keys, or count them"} {
     app_.footer(
         "A key that exists during the whole scan is found at least once, even if slots move or nodes fail. Prints one "
         "key per line; a key with a line end needs --json. If the scan ends early, stderr shows how to continue it.\n"
@@ -116,3 +143,7 @@ int scan::run(client& nodes, bool one_server) const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_scan(CLI::App& program) {
+    return std::make_unique<scan>(program);
+}

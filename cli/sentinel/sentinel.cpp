@@ -1,5 +1,4 @@
-#include "cli/sentinel/sentinel.hpp"
-
+// valkeyxx sentinel: queries the sentinels of a service, and starts failovers.
 #include <algorithm>
 #include <condition_variable>
 #include <memory>
@@ -8,10 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
+#include <valkeyxx/config.hpp>
 #include <valkeyxx/observer.hpp>
 #include <valkeyxx/print.hpp>
 #include <valkeyxx/sentinel.hpp>
@@ -19,6 +17,8 @@
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/time_limit.hpp"
 #include "cli/observation/observation.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
 #include "cli/sentinel/successor_check.hpp"
@@ -114,8 +114,32 @@ class successor_watch final : public observer {
 
 }  // namespace
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+
+    /// Runs the chosen command, writes its result to stdout, and returns the exit code.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] config settings() const;
+    [[nodiscard]] int primary() const;
+    [[nodiscard]] int replicas() const;
+    [[nodiscard]] int watch() const;
+    [[nodiscard]] int failover() const;
+
+    connection_options connection_;
+    CLI::App* primary_ = nullptr;
+    CLI::App* replicas_ = nullptr;
+    CLI::App* watch_ = nullptr;
+    CLI::App* failover_ = nullptr;
+    bool json_ = false;
+    bool coordinated_ = false;
+    bool force_ = false;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("sentinel", "Query the sentinels of a service, or start a failover")} {
+    : subcommand_base{program, "sentinel", "Query the sentinels of a service, or start a failover"} {
     app_.require_subcommand(1);
     app_.footer("Example: valkeyxx sentinel --url valkey+sentinel://127.0.0.1:26379/mymaster primary");
     connection_.add_cluster(app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s; failover: 60s)");
@@ -211,3 +235,7 @@ int subcommand::failover() const {
 }
 
 }  // namespace valkeyxx::cli::sentinel
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_sentinel(CLI::App& program) {
+    return std::make_unique<sentinel::subcommand>(program);
+}

@@ -1,13 +1,13 @@
-// The options of top.
-#include "cli/top/top.hpp"
-
+// valkeyxx top: a live view of all nodes, and of what happens to them.
 #include <unistd.h>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <cstdint>
+#include <string>
 
 #include "cli/common/decimal.hpp"
+#include "cli/options/connection_options.hpp"
 #include "cli/options/duration.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/top/screen.hpp"
 #include "cli/top/update_loop.hpp"
 
@@ -27,8 +27,19 @@ std::chrono::milliseconds time_between_updates(const std::string& text) {
 
 }  // namespace
 
+class subcommand final : public subcommand_base {
+  public:
+    explicit subcommand(CLI::App& program);
+    [[nodiscard]] int run() const override;
+
+  private:
+    connection_options connection_;
+    std::string interval_;
+    std::int64_t count_ = 0;
+};
+
 subcommand::subcommand(CLI::App& program)
-    : app_{*program.add_subcommand("top", "Show all nodes live, with their load, failovers and slot moves")} {
+    : subcommand_base{program, "top", "Show all nodes live, with their load, failovers and slot moves"} {
     app_.footer(
         "Keys: q quits, the arrows scroll, s sorts, e shows all events. Without a terminal, or with --json, it prints "
         "the nodes once, unless --interval or --count is given.\n"
@@ -72,3 +83,7 @@ int subcommand::run() const {
 }
 
 }  // namespace valkeyxx::cli::top
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_top(CLI::App& program) {
+    return std::make_unique<top::subcommand>(program);
+}

@@ -1,18 +1,17 @@
-// Prints the topology once or repeatedly.
-#include "cli/topology/topology.hpp"
-
+// valkeyxx topology: shows the cluster's nodes, shards and slots, and how far replicas are behind.
 #include <algorithm>
 #include <optional>
 #include <stdexcept>
 
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include <valkeyxx/config.hpp>
 #include <valkeyxx/print.hpp>
 
 #include "cli/common/signal_wait.hpp"
+#include "cli/options/connection_options.hpp"
+#include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
+#include "cli/topology/cluster_report.hpp"
 
 namespace valkeyxx::cli {
 
@@ -54,8 +53,25 @@ std::string complaints_of(const cluster_report& report) {
 
 }  // namespace
 
+class topology final : public subcommand_base {
+  public:
+    explicit topology(CLI::App& program);
+
+    /// Writes the topology to stdout; with --watch, again after each change until SIGINT, SIGTERM or SIGHUP. Returns
+    /// the exit code: 0 if no information is missing.
+    [[nodiscard]] int run() const override;
+
+  private:
+    [[nodiscard]] int watch(const config& settings) const;
+    [[nodiscard]] std::string shown(const cluster_report& report) const;
+
+    connection_options connection_;
+    bool json_ = false;
+    bool watch_ = false;
+};
+
 topology::topology(CLI::App& program)
-    : app_{*program.add_subcommand("topology", "Show the cluster's nodes, shards, slots and replication")} {
+    : subcommand_base{program, "topology", "Show the cluster's nodes, shards, slots and replication"} {
     app_.footer(
         "A node is up if it answers a PING at the address that it announces. The list includes nodes that a cluster "
         "does not report to clients, such as "
@@ -110,3 +126,7 @@ std::string topology::shown(const cluster_report& report) const {
 }
 
 }  // namespace valkeyxx::cli
+
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_topology(CLI::App& program) {
+    return std::make_unique<topology>(program);
+}
