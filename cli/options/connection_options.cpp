@@ -47,7 +47,7 @@ void connection_options::add_host(CLI::App& app) {
     app.set_help_flag("--help", "Print this help message and exit; -h without a value does the same");
     app.add_option_function<std::string>(
            "-h", [this](const std::string& text) { said_.host = text; },
-           "Host of the server, instead of that of --url (default: 127.0.0.1)")
+           "Host of the server, instead of that of --url or 127.0.0.1")
         ->type_name("HOST")
         ->take_last();
 }
@@ -64,7 +64,7 @@ void connection_options::add_servers(CLI::App& app) {
         "sentinels name: valkey+sentinel://HOST:PORT[,HOST:PORT...]/SERVICE; a Unix socket: unix:///PATH. Without this "
         "option, the variable VALKEY_URL is used");
     add_host(app);
-    add("-p", said_.port, "PORT", "Port of the server, instead of that of --url (default: 6379)")->take_last();
+    add("-p", said_.port, "PORT", "Port of the server, instead of that of --url or 6379")->take_last();
     add("-s", said_.socket, "SOCKET", "Unix socket of the server, instead of the URL's hosts")->take_last();
     add("-n", said_.database, "DATABASE", "Numbered database, instead of the URL's")->take_last();
     add("-a,--pass", said_.password, "PASSWORD",
