@@ -42,7 +42,8 @@ void draw_store_settings(store_plan& s, dice& random) {
     if (s.servers.sentinels != 0) c.service = service_name;
     c.cluster = !s.servers.single;
     c.command_timeout = 60s;
-    if (s.without != left_out::exactly_once) c.repeat = repeat_policy::exactly_once;
+    // By default, a write whose reply is lost fails, which some order always explains.
+    c.repeat = s.without == left_out::exactly_once ? repeat_policy::at_least_once : repeat_policy::exactly_once;
     if (s.without != left_out::confirmed_by) c.confirmed_by = static_cast<int>(s.servers.replicas);
     if (random.percent(10)) {
         c.max_in_flight = random.between<std::size_t>(6, 20);
