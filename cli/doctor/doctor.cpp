@@ -1,15 +1,17 @@
 // valkeyxx doctor: finds what is wrong with the servers, and says what to do.
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <stdexcept>
 #include <string>
 
+#include "cli/connection/node_tasks.hpp"
 #include "cli/doctor/examine.hpp"
 #include "cli/doctor/report.hpp"
-#include "cli/doctor/rights_probe.hpp"
 #include "cli/doctor/rules/promise.hpp"
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/rules/writer_rights.hpp"
 #include "cli/doctor/step_login.hpp"
 #include "cli/options/connection_options.hpp"
 #include "cli/options/subcommand.hpp"
@@ -54,6 +56,17 @@ std::string why_unknown(const examination& exam) {
     if (exam.kind != deployment_kind::cluster || std::ranges::any_of(exam.nodes, knows_others)) return "";
     return "no node has told the members of its cluster, so their health is unknown. The user needs +cluster|nodes "
            "+cluster|info, and CLUSTER must not be renamed";
+}
+
+// Sets `rights` of each server that answers.
+void probe_rights(examination& exam, const promise& made, config settings, std::chrono::milliseconds limit) {
+    settings.database = 0;
+    const auto questions = rights_questions(made);
+    for_each_node("checking rights", exam.nodes.size(), [&](std::size_t i) {
+        examined_node& node = exam.nodes[i];
+        if (node.is_sentinel || node.state != contact::answers) return;
+        node.rights = read_rights(made, node_link{settings, node.address}.ask(questions, limit).replies, node);
+    });
 }
 
 void sample_primaries(const config& settings, const layout& plan, const sample::sample_plan& keys, diagnosis& found) {

@@ -7,11 +7,9 @@
 
 #include "cli/connection/node_tasks.hpp"
 #include "cli/doctor/certificate_probe.hpp"
-#include "cli/doctor/failover_probe.hpp"
 #include "cli/doctor/port_probe.hpp"
 #include "cli/doctor/replies.hpp"
 #include "cli/doctor/rules/layout.hpp"
-#include "cli/doctor/stranded_keys.hpp"
 
 namespace valkeyxx::cli::doctor {
 

@@ -1,10 +1,10 @@
-#include "cli/doctor/failover_probe.hpp"
-
+// Asks a server or sentinel whether it would accept what sentinels send it in a failover.
 #include <algorithm>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "cli/doctor/examine.hpp"
 #include "cli/doctor/replies.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 

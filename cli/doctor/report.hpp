@@ -10,6 +10,8 @@
 
 namespace valkeyxx::cli::doctor {
 
+/// The section about the promise of the URL. Shards with the same answers share their lines.
+std::string promise_text(const promise_verdict& verdict);
 /// Shortens long lists of nodes and facts.
 std::string report_text(const layout& plan, const diagnosis& found,
                         const std::optional<promise_verdict>& promised = {});

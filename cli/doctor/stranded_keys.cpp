@@ -1,9 +1,9 @@
-#include "cli/doctor/stranded_keys.hpp"
-
+// Counts the keys that primaries have in slots of other nodes, as after a migration that was broken off.
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "cli/doctor/examine.hpp"
 #include "cli/doctor/rules/layout.hpp"
 
 namespace valkeyxx::cli::doctor {

@@ -1,18 +1,24 @@
 // valkeyxx monitor: the commands that servers run, as they run them.
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <deque>
+#include <future>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include <valkeyxx/client.hpp>
 #include <valkeyxx/command_monitor.hpp>
 #include <valkeyxx/target.hpp>
 
 #include "cli/common/signal_wait.hpp"
+#include "cli/connection/connect.hpp"
 #include "cli/connection/node_choice.hpp"
+#include "cli/connection/roster.hpp"
 #include "cli/connection/time_limit.hpp"
-#include "cli/monitor/monitor_feeds.hpp"
 #include "cli/options/connection_options.hpp"
 #include "cli/options/subcommand.hpp"
 #include "cli/output/feed_text.hpp"
@@ -26,6 +32,40 @@ namespace {
 constexpr std::chrono::milliseconds signals_are_looked_for_every{100};
 constexpr std::chrono::milliseconds wait_at_one_of_several{5};
 constexpr std::size_t most_at_once = 65'536;  // bytes of output, before signals are looked for
+// A server would keep what is not read, without a limit: so it is read, and dropped where the output is too slow.
+constexpr std::size_t most_waiting = 100'000;
+
+// One for a group of nodes, or one for each named address. Says on stderr which nodes of a group are left out.
+std::deque<client> clients_for(const config& settings, const target& nodes, const time_limit& limit) {
+    std::deque<client> clients;
+    for (const endpoint& address : std::set(nodes.nodes().begin(), nodes.nodes().end())) {
+        clients.emplace_back(settings_for_node(settings, address));
+    }
+    if (!clients.empty()) return clients;
+    auto servers = connected(settings);
+    tell_unreached(servers.get(limit), servers.settings(), nodes, "MONITOR", limit);
+    clients.push_back(std::move(servers).take());
+    return clients;
+}
+
+// Returns false if some nodes do not report their commands, and says why on stderr. Throws if none does.
+bool wait_for_feeds(std::vector<command_monitor>& feeds, const time_limit& limit) {
+    std::vector<std::future<result<void>>> started;  // at the same time: a node that hangs takes until the limit
+    started.reserve(feeds.size());
+    for (command_monitor& feed : feeds) {
+        started.push_back(std::async(std::launch::async, &command_monitor::ready, &feed, limit.left()));
+    }
+    std::vector<error> failures;
+    for (auto& one : started) {
+        if (const auto ready = one.get(); !ready) failures.push_back(ready.error());
+    }
+    const bool is_live = std::ranges::any_of(feeds, [](command_monitor& f) { return f.statistics().live != 0; });
+    for (const error& why : failures) {
+        if (!is_live && &why == &failures.back()) throw exception{why};
+        complain(why.message());
+    }
+    return failures.empty();
+}
 
 }  // namespace
 
@@ -89,10 +129,14 @@ void monitoring::report_dropped(std::uint64_t count, std::string& lines) const {
 int monitoring::run() const {
     const auto settings = connection_.settings();
     const time_limit limit{settings.command_timeout};
-    monitor_feeds feeds{settings, chosen_target(), limit};
+    const target chosen = chosen_target();
+    auto clients = clients_for(settings, chosen, limit);
+    std::vector<command_monitor> feeds;
     signal_wait signals;  // until here, a signal ends the program at once
-    const int exit_code = feeds.start(limit) ? 0 : 1;
-    const std::size_t several = feeds.all().size();
+    for (client& one : clients)
+        feeds.push_back(one.command_monitor(nodes_.empty() ? chosen : on_all_nodes(), {.max_messages = most_waiting}));
+    const int exit_code = wait_for_feeds(feeds, limit) ? 0 : 1;
+    const std::size_t several = feeds.size();
     const auto wait = several == 1 ? signals_are_looked_for_every : wait_at_one_of_several;
     const format how = json_ ? format::json : format::raw;
     std::size_t left = count_;
@@ -100,7 +144,7 @@ int monitoring::run() const {
     std::size_t turn = 0;
     do {
         turn = (turn + 1) % several;
-        command_monitor& feed = feeds.all()[turn];
+        command_monitor& feed = feeds[turn];
         std::uint64_t& dropped = dropped_of[turn];
         std::string lines;
         for (auto c = feed.next(wait); c; c = feed.try_next()) {

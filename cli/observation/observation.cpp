@@ -14,7 +14,6 @@
 #include <valkeyxx/metrics.hpp>
 
 #include "cli/common/public_name.hpp"
-#include "cli/observation/metrics_server.hpp"
 #include "cli/output/text.hpp"
 
 namespace valkeyxx::cli {
@@ -59,15 +58,6 @@ class log_file {
 
 }  // namespace
 
-struct observation::running {
-    std::vector<std::shared_ptr<observer>> observers;
-    std::shared_ptr<observer> all;  // nullptr: there are no observers
-    std::unique_ptr<metrics_server> server;
-};
-
-observation::observation() = default;
-observation::~observation() = default;
-
 void observation::add_options(CLI::App& app) {
     auto* port = app.add_option("--metrics-port", port_,
                                 "Serve Prometheus metrics at http://ADDRESS:PORT/metrics while the program runs; 0 "
@@ -90,28 +80,24 @@ void observation::add_options(CLI::App& app) {
 }
 
 std::shared_ptr<observer> observation::watcher() const {
-    return running_ ? running_->all : start();
-}
-
-std::shared_ptr<observer> observation::start() const {
-    auto all = std::make_unique<running>();
+    if (watcher_) return watcher_;
+    std::vector<std::shared_ptr<observer>> all;
     if (!log_.empty()) {
         const auto file = std::make_shared<log_file>(log_, format_ == "json");
         const auto write = [file](const log_record& r) {
             if (r.event != "cluster_not_enabled") file->write(r);  // the program uses single nodes on purpose
         };
-        all->observers.push_back(std::make_shared<log_observer>(write, log_options{.failed_commands = true}));
+        all.push_back(std::make_shared<log_observer>(write, log_options{.failed_commands = true}));
     }
     if (port_ >= 0) {
         const auto counts = std::make_shared<metrics>();
-        all->observers.push_back(counts);
-        all->server = std::make_unique<metrics_server>(endpoint{address_, static_cast<std::uint16_t>(port_)},
-                                                       [counts] { return counts->prometheus_text(); });
-        std::cerr << "valkeyxx: metrics at http://" << all->server->at().text() << "/metrics" << std::endl;
+        all.push_back(counts);
+        server_ = std::make_unique<metrics_server>(endpoint{address_, static_cast<std::uint16_t>(port_)},
+                                                   [counts] { return counts->prometheus_text(); });
+        std::cerr << "valkeyxx: metrics at http://" << server_->at().text() << "/metrics" << std::endl;
     }
-    if (!all->observers.empty()) all->all = std::make_shared<observers>(all->observers);
-    running_ = std::move(all);
-    return running_->all;
+    if (!all.empty()) watcher_ = std::make_shared<observers>(all);
+    return watcher_;
 }
 
 std::shared_ptr<observer> both(std::shared_ptr<observer> one, std::shared_ptr<observer> other) {

@@ -8,14 +8,15 @@
 
 #include <valkeyxx/observer.hpp>
 
+#include "cli/observation/metrics_server.hpp"
+
 namespace valkeyxx::cli {
 
 class observation {
   public:
-    observation();
+    observation() = default;
     observation(const observation&) = delete;  // CLI11 keeps pointers to the members
     observation& operator=(const observation&) = delete;
-    ~observation();
 
     void add_options(CLI::App& app);
     /// The observer for a client; nullptr if the options request none. The first call opens the log, starts the metrics
@@ -23,14 +24,12 @@ class observation {
     [[nodiscard]] std::shared_ptr<observer> watcher() const;
 
   private:
-    struct running;
-    [[nodiscard]] std::shared_ptr<observer> start() const;
-
     int port_ = -1;
     std::string address_ = "127.0.0.1";
     std::string log_;
     std::string format_ = "logfmt";
-    mutable std::unique_ptr<running> running_;
+    mutable std::shared_ptr<observer> watcher_;
+    mutable std::unique_ptr<metrics_server> server_;
 };
 
 /// Combines two observers; each may be nullptr.

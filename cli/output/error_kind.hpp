@@ -10,7 +10,11 @@
 namespace valkeyxx::cli {
 
 /// "timed_out", "server_error:WRONGTYPE", ...
-std::string kind_of(const error& e);
+inline std::string kind_of(const error& e) {
+    std::string kind{to_string(e.which())};
+    if (e.which() == errc::server_error) kind.append(":").append(e.server_code());
+    return kind;
+}
 
 /// The entry of a kind. Scripts can return errors with any code, so the kinds above a limit share the entry "other".
 template <class Entry>

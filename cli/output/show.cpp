@@ -40,7 +40,8 @@ constexpr auto reports = std::to_array<command_name>({{"INFO", ""},
                                                       {"DEBUG", "HTSTATS"},
                                                       {"DEBUG", "HTSTATS-KEY"}});
 
-constexpr auto lists_of_keys = std::to_array<command_name>({{"KEYS", ""}, {"SCAN", ""}, {"CLUSTER", "GETKEYSINSLOT"}});
+constexpr auto lists_of_keys =
+    std::to_array<command_name>({{"KEYS", ""}, {"SCAN", ""}, {"RANDOMKEY", ""}, {"CLUSTER", "GETKEYSINSLOT"}});
 
 bool is_one_of(std::span<const command_name> names, std::span<const std::string_view> words) {
     return std::ranges::any_of(names, [words](const command_name& r) {
@@ -49,11 +50,10 @@ bool is_one_of(std::span<const command_name> names, std::span<const std::string_
     });
 }
 
-void refuse_line_ends(reply_view reply, std::span<const std::string_view> words) {
-    for (const reply_view key : same_word(words[0], "SCAN") && reply.size() == 2 ? reply[1] : reply) {
-        if (!has_line_end(key.text())) continue;
-        throw std::invalid_argument{"the key " + quoted_text(key.text()) + " does not fit on one line: use --json"};
-    }
+void refuse_line_ends(reply_view reply) {
+    if (has_line_end(reply.text()))
+        throw std::invalid_argument{"the key " + quoted_text(reply.text()) + " does not fit on one line: use --json"};
+    for (const reply_view part : reply) refuse_line_ends(part);
 }
 
 // Keeps line ends and tabs, but nothing else that controls a terminal.
@@ -77,7 +77,7 @@ format default_format() {
 std::string shown(reply_view reply, std::span<const std::string_view> words, format how, std::string_view delimiter) {
     if (how == format::json) return to_json(reply) + "\n";
     if (how == format::csv) return to_csv(reply);
-    if (how == format::raw && is_one_of(lists_of_keys, words)) refuse_line_ends(reply, words);
+    if (how == format::raw && is_one_of(lists_of_keys, words)) refuse_line_ends(reply);
     // Reports have a line end of their own.
     if (is_one_of(reports, words))
         return how == format::terminal ? escaped_lines(to_raw_text(reply)) : to_raw_text(reply);

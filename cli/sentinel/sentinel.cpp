@@ -1,8 +1,11 @@
 // valkeyxx sentinel: queries the sentinels of a service, and starts failovers.
 #include <algorithm>
+#include <chrono>
 #include <condition_variable>
+#include <future>
 #include <memory>
 #include <mutex>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,13 +18,14 @@
 #include <valkeyxx/sentinel.hpp>
 
 #include "cli/common/signal_wait.hpp"
+#include "cli/connection/node_link.hpp"
 #include "cli/connection/time_limit.hpp"
 #include "cli/observation/observation.hpp"
 #include "cli/options/connection_options.hpp"
 #include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
-#include "cli/sentinel/successor_check.hpp"
+#include "cli/sentinel/unsynced_successor.hpp"
 
 namespace valkeyxx::cli::sentinel {
 
@@ -86,6 +90,45 @@ class service_news final : public observer {
     std::string last_problem_;
     std::string problem_;
 };
+
+void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, std::string_view cached, config settings,
+                 const time_limit& limit) {
+    settings.database = 0;
+    std::vector<std::future<void>> asked;
+    asked.reserve(candidates.size());
+    for (candidate& one : candidates) {
+        asked.push_back(std::async(std::launch::async, [&settings, &limit, &one] {
+            const auto info = node_link{settings, one.address}.run(raw("INFO", "replication").within(limit.left()));
+            if (info) read_own_standing(info->text(), one);
+        }));
+    }
+    const auto info = node_link{settings, primary}.run(raw("INFO", "replication").within(limit.left()));
+    for (auto& one : asked) one.get();
+    mark_foreign(candidates, primary, info ? info->text() : std::string_view{}, cached);
+}
+
+// Throws std::runtime_error if the sentinel may promote a replica that has never synchronized. What cannot be found
+// out within `limit` is no reason to throw.
+// @param sentinels  the client that will start the failover, since each sentinel chooses by its own news
+void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
+                              std::chrono::milliseconds limit) {
+    const time_limit time{limit};
+    const auto service = sentinels.try_execute(raw("SENTINEL", "MASTER", settings.service).within(time.left()));
+    const auto replicas = sentinels.try_execute(raw("SENTINEL", "REPLICAS", settings.service).within(time.left()));
+    if (!replicas) return;
+    auto candidates =
+        read_candidates(service ? service->view() : reply_view{}, replicas->view(), settings.seeds.front());
+    if (candidates.empty()) return;
+    // A server that does not answer would leave no time to ask for this afterwards.
+    const auto cache = sentinels.try_execute(raw("SENTINEL", "INFO-CACHE", settings.service).within(time.left()));
+    ask_servers(candidates, primary, cache ? cached_info_of_primary(cache->view()) : "", settings, time);
+    if (const candidate* successor = unsynced_successor(candidates)) {
+        throw std::runtime_error{
+            "no failover was started: the sentinel may promote " + successor->address.text() +
+            ", which does not seem to have synchronized with this primary, so all data that it lacks would be deleted. "
+            "Wait until its INFO has master_link_status:up (valkeyxx doctor says what prevents that), or use --force"};
+    }
+}
 
 // Waits until another node than `old` is the primary.
 class successor_watch final : public observer {

@@ -305,11 +305,13 @@ description describe(finding_kind what) {
                         "Keys expire early or late, above all after a failover. Check NTP there; if all nodes are "
                         "listed, on this machine."};
         case finding_kind::users_unsaved:
-            return {.name = "users_unsaved",
-                    .title = "A restart would undo changes of users and passwords",
-                    .advice =
-                        "Run ACL SAVE on a server with an aclfile, and CONFIG REWRITE on one with only a configuration "
-                        "file. Or add the users to what the server starts with, and then run CONFIG RESETSTAT."};
+            return {
+                .name = "users_unsaved",
+                .title = "A restart would undo changes of users and passwords",
+                .advice =
+                    "Run ACL SAVE on a server with an aclfile, and CONFIG REWRITE on one with only a configuration "
+                    "file. If an included file has users, CONFIG REWRITE can declare them twice, and the server would "
+                    "not start. Or add the users to what the server starts with, and then run CONFIG RESETSTAT."};
         case finding_kind::settings_differ:
             return {
                 .name = "settings_differ",

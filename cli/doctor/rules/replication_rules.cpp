@@ -1,12 +1,13 @@
 // Whether each primary has replicas that follow it and could replace it.
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <set>
+#include <string>
 
 #include "cli/common/decimal.hpp"
 #include "cli/common/split.hpp"
 #include "cli/doctor/rules/promotion.hpp"
-#include "cli/doctor/rules/replica_login.hpp"
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/doctor/rules/sha256.hpp"
 #include "cli/doctor/rules/step.hpp"
@@ -71,6 +72,43 @@ void check_link(const examined_node& primary, const examined_node& replica, diag
     } else {
         check_key_counts(primary, replica, found);
     }
+}
+
+// ACL LIST has the digests of passwords. False if there is no way to compare.
+bool refuses_password(const std::set<std::string>& rules, const std::string& password) {
+    const auto digest = sha256_text(password);
+    return digest ? !rules.contains("#" + *digest) : password.empty();
+}
+
+// The order of the rules is not known here, so this is true only if it does not matter.
+bool forbids_replication(const std::set<std::string>& rules) {
+    const auto any = [&rules](const std::string& sign) {
+        return std::ranges::any_of(std::array{"psync", "@admin", "@dangerous", "@slow"},
+                                   [&](const char* right) { return rules.contains(sign + right); });
+    };
+    return !any("+") && (any("-") || !rules.contains("+@all"));
+}
+
+// Why the primary would refuse a replica with these settings, decided without trying it, and without showing any
+// password. Empty if it would not, or if that is not known.
+std::string login_problem(const fields& settings, const examined_node& primary) {
+    const auto by_certificate = primary.settings.text("tls-auth-clients-user");
+    if (!settings.has("masterauth") || primary.users.empty() || (!by_certificate.empty() && by_certificate != "off"))
+        return "";
+    const auto password = settings.text("masterauth");
+    const bool names_user = !password.empty() && !settings.text("masteruser").empty();
+    const auto user = primary.users.find(names_user ? settings.text("masteruser") : "default");
+    if (user == primary.users.end() || user->second.contains("off"))
+        return "its user (masteruser) is missing or off on " + primary.name();
+    const auto& rules = user->second;
+    if (rules.contains("nopass")) {
+        if (!password.empty() && !names_user) return "has masterauth, but " + primary.name() + " has no password";
+    } else if (refuses_password(rules, password)) {
+        return (password.empty() ? "has no masterauth for the password of "
+                                 : "its masterauth is not the password of ") +
+               primary.name();
+    }
+    return forbids_replication(rules) ? "its user (masteruser) may not run PSYNC on " + primary.name() : "";
 }
 
 void check_login(const member& of, const member& at, const std::string& when, diagnosis& found) {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/doctor/promise_report.hpp"
+#include "cli/doctor/report.hpp"
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 
