@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include <valkeyxx/print.hpp>
 #include <valkeyxx/sentinel.hpp>
 
 #include "cli/output/text.hpp"
@@ -44,8 +45,9 @@ roster::roster(client& nodes, const config& settings, target group, const time_l
             identify(nodes, limit);
             check_addresses(*nodes.topology());
             list_cluster(nodes, limit);
-        } else if (!settings.service.empty() && group_.to() != target::where::all_primaries) {
-            list_service(settings, limit);
+        } else if (group_.to() != target::where::all_primaries) {
+            if (!settings.service.empty()) list_service(settings, limit);
+            if (settings.service.empty() && settings.replicas.empty()) list_unnamed(nodes, limit);
         }
     } catch (const exception& failure) {  // the command may still succeed
         unlisted_ = failure.error();
@@ -113,6 +115,20 @@ void roster::list_service(const config& settings, const time_limit& limit) {
     }
 }
 
+// A primary tells its replicas as a list, and a replica its primary as a host and a port.
+void roster::list_unnamed(client& server, const time_limit& limit) {
+    const auto told = server.execute(raw("ROLE").within(time_for_roster(limit)));
+    if (told.size() < 3) return;
+    const reply_view role = told.view();
+    const auto add = [this](reply_view host, reply_view port) {
+        unnamed_.push_back(std::string{host.text()} + ":" + to_raw_text(port));
+    };
+    if (role[0].text() == "slave" && group_.to() == target::where::all_nodes) add(role[1], role[2]);
+    for (const reply_view replica : role[2]) {
+        if (replica.size() >= 2) add(replica[0], replica[1]);
+    }
+}
+
 bool roster::adopt(const named_node& named) {
     const auto member = std::ranges::find(members_, named.id, &listed_node::id);
     const auto is_it = [&named](const auto& at) { return at.second == named.id; };
@@ -139,6 +155,7 @@ reach roster::compare(std::string_view command, const deliveries& made) const {
             miss(name, why_left_out(member));
         }
     }
+    for (const std::string& node : unnamed_) miss(node, "the URL does not name it; use --node");
     std::size_t reached = 0;
     for (const auto& [address, failure] : made) {
         const auto id = ids_.find(address);

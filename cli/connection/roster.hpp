@@ -46,6 +46,7 @@ class roster {
     void check_addresses(const shard_map& known);
     void list_cluster(client& nodes, const time_limit& limit);
     void list_service(const config& settings, const time_limit& limit);
+    void list_unnamed(client& server, const time_limit& limit);
     [[nodiscard]] bool is_of_group(const listed_node& node) const;
     [[nodiscard]] bool is_another_at(const listed_node& member) const;
 
@@ -54,6 +55,7 @@ class roster {
     std::vector<endpoint> addresses_;
     std::optional<endpoint> wrong_address_;
     std::vector<listed_node> members_;
+    std::vector<std::string> unnamed_;     // the servers that replicate with a single one
     std::map<endpoint, std::string> ids_;  // of the servers that answer there; empty: it is in no cluster
     std::optional<error> unlisted_;        // why members may be missing
 };

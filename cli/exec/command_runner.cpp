@@ -280,7 +280,8 @@ class command_runner::state {
             if (!reply && choices_.how != format::json) complain(reply.error().message());  // JSON includes the errors
         }
         const reach found = expected.compare(c.request.encoded().name(), made);
-        if (has_several(group)) std::ranges::for_each(found.sentences, complain);
+        if (has_several(group) || (!has_failed && !found.is_complete()))
+            std::ranges::for_each(found.sentences, complain);
         return has_failed ? 1 : found.exit_code();
     }
 

@@ -76,8 +76,9 @@ void pipe_run::run() {
 bool pipe_run::tell_of_other_nodes() {
     std::ranges::for_each(notes_, complain);
     const time_limit limit{to_.settings().command_timeout};
-    const auto also = to_.scope().group || to_.scope().named_is_listed ? std::nullopt : to_.scope().named;
-    return !widest_ || !tell_unreached(to_.selected(), to_.settings(), *widest_, for_widest_, limit, also);
+    const auto also = to_.scope().named_is_listed ? std::nullopt : to_.scope().named;
+    if (widest_ && tell_unreached(to_.selected(), to_.settings(), *widest_, for_widest_, limit, also)) return false;
+    return !has_left_out_;
 }
 
 placement pipe_run::choose_place(std::span<const std::string_view> words) {
@@ -90,9 +91,7 @@ placement pipe_run::choose_place(std::span<const std::string_view> words) {
     }
     if (placed.where == place::refused) return placed;
     const bool may_load_code = to_.settings().cluster && may_be_copied_to_replicas(words[0]);
-    const auto group = placed.where == place::group ? to_.scope().group
-                       : may_load_code              ? implied_nodes(words)
-                                                    : std::nullopt;
+    const auto group = may_load_code && placed.where != place::group ? implied_nodes(words) : std::nullopt;
     if (group && (!widest_ || group->to() == target::where::all_nodes)) {
         widest_ = group;
         for_widest_ = encoded_command{words}.name();
@@ -160,13 +159,30 @@ void pipe_run::take_turn(command_feed::held one) {
 }
 
 result<void> pipe_run::run_alone(const command<void>& c, place where) {
-    if (where == place::group) return to_.selected().try_execute(c, *to_.scope().group);
+    if (where == place::group) return run_at_each(c, *to_.scope().group);
     if (where != place::named) {
         auto done = to_.selected().try_execute(c);
         if (!done || where == place::usual) return done;
     }
     const auto reply = to_.home().run(c.as<value>());
     return reply ? result<void>{} : reply.error();
+}
+
+result<void> pipe_run::run_at_each(const command<void>& c, const target& group) try {
+    const roster expected{to_.selected(), to_.settings(), group, time_limit{to_.settings().command_timeout}};
+    deliveries made;
+    result<void> first_failure;
+    for (const auto& [node, reply] : to_.selected().execute_each(c, expected.checked_target())) {
+        note_delivery(made, node, reply ? nullptr : &reply.error());
+        if (first_failure) first_failure = reply;
+    }
+    if (const reach found = expected.compare(c.encoded().name(), made); !found.is_complete()) {
+        notes_.insert(found.sentences.begin(), found.sentences.end());
+        has_left_out_ = true;
+    }
+    return first_failure;
+} catch (const exception& failure) {
+    return failure.error();
 }
 
 // If SELECT fails, the commands after it must not run in another database.

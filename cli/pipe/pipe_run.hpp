@@ -51,6 +51,7 @@ class pipe_run {
     void stream();
     void take_turn(command_feed::held one);
     result<void> run_alone(const command<void>& c, place where);
+    result<void> run_at_each(const command<void>& c, const target& group);
     void select(const command_feed::held& one);
     void read_transaction(const command_feed::held& multi);
     static void enqueue(open_transaction& to, command_feed::held one);
@@ -68,8 +69,9 @@ class pipe_run {
     std::size_t chunk_;
     bool trusts_;
     bool in_transaction_ = false;
+    bool has_left_out_ = false;  // a node of --all-primaries
     std::set<std::string> notes_{};
-    std::optional<target> widest_{};                // of the groups of nodes that commands were for
+    std::optional<target> widest_{};                // of the groups of nodes that code was loaded to
     std::string for_widest_{};                      // the name of such a command
     std::optional<std::uint64_t> missing_since_{};  // the line of a SELECT that failed
     std::optional<std::uint64_t> watched_since_{};  // the line of a WATCH, until its transaction ends

@@ -133,6 +133,22 @@ TEST(cli_scope, publishing_leads_no_later_write_to_the_primary_of_a_demoted_serv
     EXPECT_EQ(primary.admin()({"GET", "kept"}), "v");
 }
 
+TEST(cli_scope, all_nodes_of_a_single_server_misses_no_replica_silently) {
+    valkey_server primary;
+    valkey_server replica;
+    primary.wait();
+    replica.wait();
+    EXPECT_EQ(exec(url_of(primary.port()), {"--all-nodes", "ACL", "DELUSER", "bob"}).exit_code, 0);
+    follow(replica, primary);
+    poll_until("the replica to be listed",
+               [&] { return primary.admin()({"ROLE"}).find("127.0.0.1") != std::string::npos; });
+    for (const auto& [named, other] : {std::pair{&primary, &replica}, {&replica, &primary}}) {
+        const auto done = exec(url_of(named->port()), {"--all-nodes", "ACL", "DELUSER", "bob"});
+        EXPECT_EQ(done.exit_code, 1);
+        EXPECT_TRUE(mentions(done.err, "not reached: " + other->address() + ": the URL does not name it"));
+    }
+}
+
 TEST(cli_scope, a_service_changes_at_its_primary_and_names_the_option_for_replicas) {
     sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = std::chrono::minutes{3}}};
     set.wait();
@@ -254,6 +270,12 @@ TEST(cli_scope, a_node_without_slots_gets_its_scripts_and_is_missed_only_by_chan
     const auto changed = exec(url, {"--all-nodes", "CONFIG", "SET", "hz", "11"});
     EXPECT_EQ(changed.exit_code, 1);
     EXPECT_TRUE(mentions(changed.err, "not reached: " + spare.address() + ": it has no slots"));
+    for (const char* mode : {"prompt", "pipe"}) {
+        EXPECT_EQ(feed("FLUSHDB\n", {mode, "--url", url, "--all-primaries"}).exit_code, 0) << mode;
+        const auto done = feed("CONFIG SET hz 12\n", {mode, "--url", url, "--all-primaries"});
+        EXPECT_EQ(done.exit_code, 1) << mode;
+        EXPECT_TRUE(mentions(done.err, "not reached: " + spare.address())) << mode;
+    }
 }
 
 TEST(cli_scope, a_script_for_a_single_server_goes_on_after_it_has_set_a_password) {
