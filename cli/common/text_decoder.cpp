@@ -33,19 +33,22 @@ std::size_t text_decoder::to_utf8(std::span<char> buffer, std::size_t count, boo
     if (has_stopped && errno != EINVAL) {  // which stands for an incomplete character
         state_ = state::invalid;
         waiting_size_ = 0;
-    } else if (is_last && (has_stopped || ends_narrow_)) {
-        state_ = ends_narrow_ ? state::appended : state::cut_off;
+    } else if (is_last && has_narrow_word_ && last_byte_ == '\n') {
+        state_ = state::appended;
+    } else if (is_last && has_stopped) {
+        state_ = state::cut_off;
     }
     std::memmove(waiting_.data(), from, waiting_size_);
     return buffer.size() - room;
 }
 
-// Appended UTF-8 is valid UTF-16, mostly Chinese, without a line end. Real text rarely has such bytes after its last
-// character of ASCII, and never if it ends with a line end.
+// An appended line of UTF-8 is valid UTF-16, mostly Chinese. The bytes of real Chinese can spell a word and a space,
+// too, so the input must also end with the byte of a line feed.
 void text_decoder::look_for_narrow_text(std::string_view input) noexcept {
     for (const char c : input) {
         const auto byte = static_cast<unsigned char>(c);
-        ends_narrow_ = c != 0 && (ends_narrow_ || (letters_ >= 3 && byte < 0x80 && std::isspace(byte) != 0));
+        last_byte_ = c;
+        has_narrow_word_ = c != 0 && (has_narrow_word_ || (letters_ >= 3 && byte < 0x80 && std::isspace(byte) != 0));
         letters_ = byte < 0x80 && std::isalpha(byte) != 0 ? letters_ + 1 : 0;
     }
 }

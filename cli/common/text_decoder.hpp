@@ -49,8 +49,9 @@ class text_decoder {
 
     std::array<char, least_room / 2> waiting_{};  // two bytes of it take at most three in UTF-8
     std::size_t waiting_size_ = 0;
-    std::size_t letters_ = 0;   // the input ends with so many bytes that are letters in ASCII
-    bool ends_narrow_ = false;  // a word in ASCII has followed its last zero byte
+    std::size_t letters_ = 0;       // the input ends with so many bytes that are letters in ASCII
+    bool has_narrow_word_ = false;  // a word in ASCII has followed its last zero byte
+    char last_byte_ = 0;
     state state_ = state::before_mark;
     const base::byte_order_mark* mark_ = nullptr;
     std::unique_ptr<std::remove_pointer_t<iconv_t>, closer> converter_;

@@ -47,9 +47,9 @@ void run_options::add_target_options(CLI::App& app) {
         app.add_option("--node", node_, "Send the command to the server at this address, and to no other")
             ->type_name("HOST:PORT")
             ->check(CLI::Validator{check_endpoint, "", "address"}),
-        app.add_flag("--all-primaries", all_primaries_, "Send the command to every primary"),
-        app.add_flag("--all-replicas", all_replicas_, "Send the command to every replica"),
-        app.add_flag("--all-nodes", all_nodes_, "Send the command to every primary and replica"),
+        app.add_flag("--all-primaries", all_primaries_, "Send the command to every primary")->excludes("-D"),
+        app.add_flag("--all-replicas", all_replicas_, "Send the command to every replica")->excludes("-D"),
+        app.add_flag("--all-nodes", all_nodes_, "Send the command to every primary and replica")->excludes("-D"),
         app.add_flag("--across-slots", across_slots_,
                      "Allow MGET and MSET with keys of several slots; they are then not atomic"),
     });

@@ -112,8 +112,9 @@ chosen_servers choose_servers(const server_words& said, const surroundings& arou
     const bool named = said.has_address();
     if (named && !said.url && !around.url.empty()) {
         if (const std::string part{part_left_unsaid(around.url, said)}; !part.empty()) {
-            throw CLI::ValidationError{"VALKEY_URL has " + part + ", which -h, -p and -s would drop: add " +
-                                       "--url \"$VALKEY_URL\" to keep its settings, or unset VALKEY_URL"};
+            throw CLI::ValidationError{
+                "VALKEY_URL has " + part +
+                ", which -h, -p and -s would drop: name the server in VALKEY_URL instead, or unset it"};
         }
     }
     const bool local = named || (around.url.empty() && (said.password || said.database));

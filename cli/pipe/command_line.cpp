@@ -78,6 +78,7 @@ std::optional<line_flaw> unquote(char*& p, char* end, char*& to) {
 
 // Whether the word closes a quotation that an earlier word has `opened`, which would be sent as several arguments.
 bool ends_typographic_quotation(std::string_view word, const char*& opened) noexcept {
+    word = word.substr(0, word.find_last_not_of(".,;:!?)]}") + 1);
     const bool opens = is_typographic_quote(word);
     const bool closes = word.size() >= 3 && is_typographic_quote(word.substr(word.size() - 3));
     if (opens && closes && word.size() > 3) return false;

@@ -135,7 +135,8 @@ void expiry_guard::settle() {
 
 std::string expiry_guard::remedy() const {
     if (has_read_ahead_) return "; for an exact copy, start a server with the file";
-    return "; to keep such keys, save the input as NAME.aof, and start over with valkeyxx pipe NAME.aof";
+    return "; if the input is an append-only file, save it as NAME.aof and start over with valkeyxx pipe NAME.aof; if "
+           "that time is meant to delete the key, write DEL instead";
 }
 
 bool expiry_guard::report() const {

@@ -3,10 +3,29 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/utf8.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
 
 namespace valkeyxx::cli {
+
+namespace {
+
+// A byte that is not UTF-8 becomes \udcXX, as in Python's file names. As \u00XX it would spell another key.
+std::string json_key(std::string_view key) {
+    std::string all;
+    while (!key.empty()) {
+        std::size_t valid = 0;
+        while (valid < key.size() && base::first_char(key.substr(valid)).size != 0)
+            valid += base::first_char(key.substr(valid)).size;
+        const std::string part = json_text(key.substr(0, std::max<std::size_t>(valid, 1)));
+        all += valid == 0 ? "\\udc" + part.substr(5, 2) : part.substr(1, part.size() - 2);
+        key.remove_prefix(std::max<std::size_t>(valid, 1));
+    }
+    return '"' + all + '"';
+}
+
+}  // namespace
 
 std::string key_output::prefix_of(const std::string& key) const {
     const auto end = key.find(separator_);
@@ -24,7 +43,7 @@ void key_output::add(const std::vector<std::string>& keys) {
         } else if (!json_ && !prints_to_terminal() && has_line_end(key)) {
             ++left_out_;
         } else {
-            lines += (json_ ? json_text(key) : name_text(key)) + "\n";
+            lines += (json_ ? json_key(key) : name_text(key)) + "\n";
         }
     }
     write_result(lines);
@@ -56,7 +75,7 @@ std::string key_output::counts() const {
     std::string out;
     if (json_) {
         for (const auto& [prefix, keys] : by_size()) {
-            out += (out.empty() ? "" : ",") + json_text(prefix) + ":" + std::to_string(keys);
+            out += (out.empty() ? "" : ",") + json_key(prefix) + ":" + std::to_string(keys);
         }
         out = kind_ == kind::count ? "" : ",\"by_prefix\":{" + out + "}";
         return "{\"keys\":" + total + out + "}\n";

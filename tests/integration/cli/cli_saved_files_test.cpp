@@ -164,6 +164,11 @@ TEST(cli_saved_files, of_a_script_on_stdin) {
               failure("stdin: line 1, byte 1: the text has zero bytes; if it is in UTF-16, save it as UTF-8"));
 }
 
+TEST(cli_saved_files, of_a_script_keep_their_digest) {
+    const std::string script = "return [[a\rb]]";
+    EXPECT_EQ(with_stdin(script, "-x SCRIPT LOAD"), success(server().admin()({"SCRIPT", "LOAD", script}) + "\n"));
+}
+
 TEST(cli_saved_files, of_functions_on_stdin) {
     SKIP_WITHOUT("FUNCTION");
     const std::string library =

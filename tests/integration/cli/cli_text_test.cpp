@@ -66,6 +66,7 @@ TEST(cli_text, no_key_is_printed_as_two) {
     admin({"SELECT", "1"});
     const std::string whole = "tmp \t\"\\\xc3\x85\xff";
     admin({"SET", whole, "1"});
+    EXPECT_EQ(run({"scan", "--json"}), success("\"tmp \\t\\\"\\\\\xc3\x85\\udcff\"\n"));
     for (const std::string& end : {"\n"s, "\r"s, "\v"s, "\f"s, "\x1e"s, "\0"s, "\xc2\x85"s, "\xe2\x80\xa8"s}) {
         admin({"SET", "tmp" + end + "user:1", "1"});
         auto expected = failure("keys with a line end or a zero byte are left out: 1; --json prints them");
@@ -77,6 +78,9 @@ TEST(cli_text, no_key_is_printed_as_two) {
         expect_failure(run({"SCAN", "0"}), "the key \"tmp\\", "--help)");
         admin({"DEL", "tmp" + end + "user:1"});
     }
+    admin({"RENAME", whole, "tmp\nuser:1"});
+    expect_failure(run({"RANDOMKEY"}), "the key \"tmp\\", "--help)");
+    admin({"RENAME", "tmp\nuser:1", whole});
     EXPECT_EQ(run({"KEYS", "*"}), success(whole + "\n"));
 }
 

@@ -317,14 +317,15 @@ TEST(command_reader, refuses_utf8_after_utf16) {
     for (const bool big_endian : {false, true}) {
         for (const std::string last : {"RPUSH l a", "RPUSH l a\r\n", "# the end"}) {
             const auto wide = in_units_of(2, big_endian, "\ufeffPING\n" + last);
-            for (const std::string more : {"SET b 2\n", "SET b 22\n", "DEL bb", "ping\r\n", "SET z \u00fc\n"}) {
+            for (const std::string more : {"SET b 2\n", "SET b 22\n", "ping\r\n", "SET z \u00fc\n"}) {
                 const auto found = read_anyhow(wide + more);
                 EXPECT_NE(found.flaw.find("UTF-8 seems to be appended"), std::string::npos) << last << more;
                 EXPECT_EQ(found.commands.size(), last.ends_with('\n') ? 2U : 1U);
             }
         }
-        // All bytes of the first value are ASCII, and one is a line feed.
-        for (const std::string value : {"\u4e0a\u6d77", "\u5317\u4eac", "\u041c\u043e\u0441\u043a\u0432\u0430"}) {
+        // The bytes of the first three values include letters and white space of ASCII.
+        for (const std::string value : {"\u4e0a\u6d77", "\u6570\u636e\u4e0d\u5b58\u5728", "\u6570\u636e\u5220\u9664",
+                                        "\u5317\u4eac", "\u041c\u043e\u0441\u043a\u0432\u0430"}) {
             EXPECT_EQ(read_anyhow(in_units_of(2, big_endian, "\ufeffSET city " + value)).commands,
                       (std::vector<command_words>{{"SET", "city", value}}));
         }
@@ -346,7 +347,8 @@ TEST(command_reader, refuses_an_unknown_escape_before_a_letter_or_digit) {
 }
 
 TEST(command_reader, refuses_words_that_only_typographic_quotes_hold_together) {
-    for (const std::string words : {"\u201ca b\u201d", "\u2018it\u2019s a b\u2019 c", "\u201e a \u201c"}) {
+    for (const std::string words :
+         {"\u201ca b\u201d", "\u201ca b\u201d,", "\u2018it\u2019s a b\u2019 c", "\u201e a \u201c"}) {
         EXPECT_EQ(flaw_of("RPUSH l " + words),
                   R"(line 1, byte 8: typographic quotes do not keep words together: use "straight quotes")");
     }
