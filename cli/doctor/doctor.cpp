@@ -81,8 +81,6 @@ void sample_primaries(const config& settings, const layout& plan, const sample::
     check_keys(sample::sample_keys(settings, primaries, keys), found);
 }
 
-}  // namespace
-
 class subcommand final : public subcommand_base {
   public:
     explicit subcommand(CLI::App& program);
@@ -170,6 +168,8 @@ int subcommand::run() const {
     if (!required_.empty()) complain("--require " + required_ + " is met. The exit code is for the findings");
     return found.worst() == severity::warning ? 2 : 3;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::doctor
 

@@ -67,8 +67,6 @@ bool wait_for_feeds(std::vector<command_monitor>& feeds, const time_limit& limit
     return failures.empty();
 }
 
-}  // namespace
-
 class monitoring final : public subcommand_base {
   public:
     explicit monitoring(CLI::App& program);
@@ -132,6 +130,7 @@ int monitoring::run() const {
     const target chosen = chosen_target();
     auto clients = clients_for(settings, chosen, limit);
     std::vector<command_monitor> feeds;
+    feeds.reserve(clients.size());
     signal_wait signals;  // until here, a signal ends the program at once
     for (client& one : clients)
         feeds.push_back(one.command_monitor(nodes_.empty() ? chosen : on_all_nodes(), {.max_messages = most_waiting}));
@@ -159,6 +158,8 @@ int monitoring::run() const {
     } while (signals.wait(signal_wait::clock::now()) != signal_wait::reason::signal);
     return exit_code;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli
 

@@ -117,8 +117,6 @@ class fault_service {
     bool ended_ = false;
 };
 
-}  // namespace
-
 class subcommand final : public subcommand_base {
   public:
     explicit subcommand(CLI::App& program);
@@ -175,6 +173,8 @@ int subcommand::run() const {
     }
     return 0;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::playground
 

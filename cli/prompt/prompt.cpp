@@ -8,6 +8,8 @@
 
 namespace valkeyxx::cli::prompt {
 
+namespace {
+
 class subcommand final : public subcommand_base {
   public:
     explicit subcommand(CLI::App& program);
@@ -53,6 +55,8 @@ int subcommand::run() const {
     if (talk.is_in_transaction()) complain("MULTI without EXEC: the commands after it have not run");
     return has_worked ? 0 : 1;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::prompt
 

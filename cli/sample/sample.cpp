@@ -71,8 +71,6 @@ std::string sample_json(const key_sample& found) {
            "}\n";
 }
 
-}  // namespace
-
 class subcommand final : public subcommand_base {
   public:
     explicit subcommand(CLI::App& program);
@@ -120,6 +118,8 @@ int subcommand::run() const {
     if (!found.unfinished.empty()) complain("stopped before all keys were read");
     return found.failures.empty() ? 0 : 1;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::sample
 

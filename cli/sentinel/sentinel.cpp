@@ -42,6 +42,7 @@ std::string line_of(const shard_map& map, bool json) {
     if (map.shards().empty()) return {};
     const shard_info& shard = map.shards().front();
     std::vector<std::string> replicas;
+    replicas.reserve(shard.replicas.size());
     for (const auto& r : shard.replicas) replicas.push_back(r.address.text());
     if (json) {
         return json_line({{"primary", shard.primary.address.text()}, {"replicas", replicas}});
@@ -154,8 +155,6 @@ class successor_watch final : public observer {
     std::condition_variable changed_;
     std::string now_;
 };
-
-}  // namespace
 
 class subcommand final : public subcommand_base {
   public:
@@ -276,6 +275,8 @@ int subcommand::failover() const {
     write_result(json_ ? json_line({{"primary", now}, {"was", old}}) : to_line(now) + "\n");
     return 0;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::sentinel
 

@@ -180,8 +180,6 @@ std::chrono::milliseconds time_between_updates(const std::string& text) {
                                "\"" + text + "\" is not a time from 10ms to a day, such as 5, 0.5 or 500ms"};
 }
 
-}  // namespace
-
 class subcommand final : public subcommand_base {
   public:
     explicit subcommand(CLI::App& program);
@@ -236,6 +234,8 @@ int subcommand::run() const {
     update_loop{connection_.probing_settings(), plan}.run();
     return 0;
 }
+
+}  // namespace
 
 }  // namespace valkeyxx::cli::top
 

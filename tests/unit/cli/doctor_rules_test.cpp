@@ -112,7 +112,8 @@ TEST(doctor_rules, users_are_unsaved_only_if_no_command_may_have_saved_or_undone
     EXPECT_TRUE(is_found("aclfile=users", changed + "cmdstat_config|rewrite:calls=1")) << "it leaves the aclfile";
     EXPECT_FALSE(is_found("aclfile=", changed + "cmdstat_config|rewrite:calls=1"));
     for (const std::string command : {"save", "load", "deluser"}) {
-        EXPECT_FALSE(is_found("aclfile=users", changed + "cmdstat_acl|" + command + ":calls=1")) << command;
+        const std::string count = "cmdstat_acl|" + command + ":calls=1";
+        EXPECT_FALSE(is_found("aclfile=users", changed + count)) << command;
     }
     EXPECT_FALSE(is_found("aclfile=", "cmdstat_acl|setuser:calls=1,failed_calls=1"));
     EXPECT_FALSE(is_found("aclfile=", changed, "default"));
