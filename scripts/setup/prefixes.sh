@@ -24,17 +24,26 @@ compiler_kind() {
     local clang gcc
     read -r clang gcc <<<"$(echo __clang_major__ __GNUC__ | "$1" -E -P -x c++ - 2>/dev/null | grep .)"
     case $clang in
-        __clang_major__) [[ $gcc == [0-9]* ]] && ((gcc >= 11)) && echo gcc ;;
-        [0-9]*) ((clang >= 16)) && echo clang ;;
+        __clang_major__) [[ $gcc == [0-9]* ]] && ((gcc >= 16)) && echo gcc ;;
+        [0-9]*) ((clang >= 22)) && echo clang ;;
         *) return 1 ;;
     esac
+}
+
+# has_new_library COMMAND [FLAG...]: it compiles with libstdc++ 16, libc++ 22 or newer. Clang may find an older one.
+has_new_library() {
+    "$@" -E -x c++ - >/dev/null 2>&1 <<<'#include <version>
+#if _GLIBCXX_RELEASE < 16 && _LIBCPP_VERSION < 220000
+#error
+#endif'
 }
 
 # Prints the first C++ compiler that is new enough.
 find_compiler() {
     local name
-    for name in "${CXX-}" g++ c++ clang++ g++-{20..11} clang++-{30..16}; do
-        if command -v "$name" >/dev/null && compiler_kind "$name" >/dev/null; then
+    for name in "${CXX-}" g++ c++ clang++ g++-{30..16} clang++-{40..22}; do
+        # shellcheck disable=SC2086  # a list of flags, which CMake reads too
+        if command -v "$name" >/dev/null && compiler_kind "$name" >/dev/null && has_new_library "$name" ${CXXFLAGS-}; then
             echo "$name"
             return 0
         fi
@@ -45,7 +54,7 @@ find_compiler() {
 # Prints the Clang for tests. cmake/find_clang.cmake chooses the same one.
 find_clang() {
     local name
-    for name in clang++ clang++-{16..40}; do
+    for name in clang++ clang++-{22..40}; do
         if command -v "$name" >/dev/null && [[ $(compiler_kind "$name") == clang ]]; then
             echo "$name"
             return 0

@@ -18,8 +18,8 @@ use_prefixes
 # Where the usual package of apt is too old, choose_for_apt takes another one.
 needs='
 demo                     g++                    gcc-c++          g++           llvm          compiler any
-demo?,package,test,bench g++                    gcc-c++          g++           gcc           command  g++
-demo,package             cmake                  cmake            cmake         cmake         cmake    3.25
+package,test,bench       g++                    gcc-c++          g++           gcc           compiler g++
+demo,package             cmake                  cmake            cmake         cmake         cmake    4.4
 demo,package             ninja-build            ninja-build      samurai       ninja         command  ninja
 demo?,test,bench,fuzz    lld                    lld              lld           lld           command  ld.lld
 demo,package             libboost-dev           boost-devel      boost-dev     boost         header   boost/url.hpp
@@ -37,11 +37,10 @@ test                     libgtest-dev           gtest-devel      gtest-dev     g
 test                     libzstd-dev            libzstd-devel    zstd-dev      zstd          header   zstd.h
 test                     libgmock-dev           gmock-devel      gtest-dev     googletest    header   gmock/gmock.h
 test,compilers           clang                  clang            clang         llvm          clang    any
-check,fuzz,hosts         clang-16               clang16          clang16       -             command  clang++-16
-test,compilers           libc++-dev             libcxx-devel     libc++-dev    llvm          file     lib/llvm-*/include/c++/v1/version opt/llvm/include/c++/v1/version include/c++/v1/version
-test,compilers           libc++abi-dev          libcxxabi-devel  libc++-dev    llvm          file     lib/llvm-*/lib/libc++abi.* opt/llvm/lib/*/libc++abi.* lib64/libc++abi.* lib/libc++abi.*
-compilers                clang-19               clang19          clang19       -             command  clang++-19
-check,fuzz,hosts         libclang-rt-16-dev     -                -             -             file     lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
+check,fuzz,hosts         clang-22               clang22          clang22       -             command  clang++-22
+test,compilers           libc++-dev             libcxx-devel     libc++-dev    llvm          libcxx   any
+test,compilers           libc++abi-dev          libcxxabi-devel  libc++-dev    llvm          file     lib/llvm-2[2-9]/lib/libc++abi.* lib/llvm-[34]?/lib/libc++abi.* opt/llvm/lib/*/libc++abi.* lib64/libc++abi.* lib/libc++abi.*
+check,fuzz,hosts         libclang-rt-22-dev     -                -             -             file     lib/llvm-22/lib/clang/22*/lib/*/libclang_rt.tsan*.a
 fuzz                     llvm                   llvm             llvm          llvm          command  llvm-symbolizer
 check                    clang-format-16        -                -             -             command  clang-format-16
 check                    clang-tidy-22          -                -             -             command  clang-tidy-22
@@ -63,14 +62,11 @@ opentelemetry            opentelemetry-cpp-dev  -                -             o
 opentelemetry            libgrpc++-dev          grpc-devel       grpc-dev      grpc          header   grpcpp/grpcpp.h
 test,opentelemetry       libprotobuf-dev        protobuf-devel   protobuf-dev  protobuf      header   google/protobuf/message.h
 opentelemetry            protobuf-compiler-grpc grpc-plugins     grpc-plugins  grpc          command  grpc_cpp_plugin
-platforms                g++-aarch64-linux-gnu  -                -             -             command  aarch64-linux-gnu-g++
 platforms                qemu-user              qemu-user        qemu-aarch64  -             command  qemu-aarch64
-platforms,hosts          g++-mingw-w64-x86-64-posix -            -             -             command  x86_64-w64-mingw32-g++-posix
 platforms                wine64                 wine             wine          -             file     lib/wine/wine64 bin/wine64
 platforms                wine64-preloader       wine             wine          -             file     lib/wine/wine64-preloader bin/wine64-preloader
 platforms                wine                   wine             wine          -             command  wine
 platforms                llvm                   llvm             llvm          llvm          command  llvm-ar
-platforms                g++-11                 -                -             gcc@11        command  g++-11
 systems                  debootstrap            debootstrap      debootstrap   -             command  debootstrap
 systems                  iproute2               iproute          iproute2      -             command  ip
 '
@@ -117,11 +113,12 @@ valkey_is_there() {
 }
 
 is_fulfilled() {
-    local patterns
+    local patterns clang
     case $1 in
         command) command -v "$2" >/dev/null ;;
-        compiler) find_compiler >/dev/null ;;
+        compiler) if [[ $2 == any ]]; then find_compiler; else compiler_kind "$2"; fi >/dev/null ;;
         clang) find_clang >/dev/null ;;
+        libcxx) clang=$(find_clang) && has_new_library "$clang" -stdlib=libc++ ;;
         cmake) cmake_is_there "$2" ;;
         header) header_is_there "$2" ;;
         file) read -ra patterns <<<"$2" && any_file "${patterns[@]}" ;;
@@ -168,14 +165,14 @@ first_known() {
     return 1
 }
 
-# What follows "clang" and "libc++" in the names of packages, such as -16: that of the Clang that is installed, or else
+# What follows "clang" and "libc++" in the names of packages, such as -22: that of the Clang that is installed, or else
 # nothing if the usual one is new enough, or else that of the oldest that is.
 clang_suffix() {
     local name version
     if name=$(find_clang) && version=$("$name" -dumpversion) && name=$(first_known "clang-${version%%.*}"); then
         echo "${name#clang}"
-    elif [[ $(new_enough clang 16.0) != clang ]]; then
-        name=$(first_known clang-{16..40}) && echo "${name#clang}"
+    elif [[ $(new_enough clang 22.0) != clang ]]; then
+        name=$(first_known clang-{22..40}) && echo "${name#clang}"
     fi
 }
 
@@ -183,7 +180,8 @@ clang_suffix() {
 apt_package() {
     local suffix
     case $1 in
-        cmake) new_enough "$1" 3.25 ;;
+        g++) new_enough "$1" 16.0 || first_known g++-{16..30} ;;
+        cmake) new_enough "$1" 4.4 ;;
         valkey-tools) new_enough "$1" 8.0 ;;
         libboost-dev) new_enough "$1" 1.81 || first_known libboost1.{81..120}-dev ;;
         clang) suffix=$(clang_suffix) && first_known "clang$suffix" ;;
@@ -209,9 +207,14 @@ choose_for_apt() {
 print_hints() {
     local debian
     debian=" $(packages 1 "$missing") "
-    [[ $debian != *" g++ "* ]] || echo "The compiler must be GCC 11, Clang 16 or newer. CXX may name it."
-    [[ $debian != *" clang "* ]] || echo "The tests need Clang 16 or newer, as clang++ or clang++-N."
-    [[ $debian != *" cmake "* ]] || echo "CMake must be version 3.25 or newer."
+    if [[ $debian == *" g++ "* ]] && find_compiler >/dev/null; then
+        echo "The command g++ must be GCC 16 or newer. If that has another name, put a link named g++ to it first in PATH."
+    elif [[ $debian == *" g++ "* ]]; then
+        echo "The compiler must be GCC 16, or Clang 22 with libstdc++ 16 or libc++ 22, or newer."
+        echo "CXX may name it, and CXXFLAGS=-stdlib=libc++ chooses libc++."
+    fi
+    [[ $debian != *" clang "* ]] || echo "The tests need Clang 22 or newer, as clang++ or clang++-N."
+    [[ $debian != *" cmake "* ]] || echo "CMake must be version 4.4 or newer; Debian 13 has it in trixie-backports."
     [[ $debian != *" libboost-dev "* ]] ||
         echo "Boost must be version 1.81 or newer. If the package is older, unpack a release and set BOOST_ROOT to it."
     [[ $debian != *" libssl-dev "* ]] || echo "OpenSSL must be version 3.0 or newer. OPENSSL_ROOT_DIR may name it."
@@ -279,14 +282,14 @@ remove_backports() {
     added=
 }
 
-# find_packages NAMES: as choose_for_apt, with new lists, and with backports if only they have Valkey or OpenTelemetry.
+# find_packages NAMES: as choose_for_apt, with new lists, and with backports if only they have what the case names.
 find_packages() {
     local before
     update_lists
     choose_for_apt "$1"
     before=$offered
     case " $not_offered " in
-        *" valkey-tools "* | *" opentelemetry-cpp-dev "*) add_backports || return 0 ;;
+        *" cmake "* | *" valkey-tools "* | *" opentelemetry-cpp-dev "*) add_backports || return 0 ;;
         *) return 0 ;;
     esac
     update_lists

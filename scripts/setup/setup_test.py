@@ -15,18 +15,19 @@ import unittest
 SCRIPTS = pathlib.Path(__file__).resolve().parents[1]
 REAL_TOOLS = ("awk", "cat", "dirname", "env", "getconf", "grep", "mkdir", "rm", "sed", "tee", "tr")
 HEADERS = ("boost/url.hpp", "openssl/provider.h", "CLI/CLI.hpp", "nlohmann/json.hpp")
-GCC_12 = "echo __clang_major__ 12"
+GCC_16 = "echo __clang_major__ 16"
 # Each file in the folder `suites` has a package and its version on each line. The first one of a name is apt's choice.
 APT_CACHE = """cat "$VALKEYXX_SYSTEM_ROOT"/suites/* | awk -v words="$*" '
     words == "pkgnames" {print $1}
     words == "show " $1 || (words == "show --no-all-versions " $1 && !seen++) {
         print "Package: " $1; print "Version: " $2}'"""
-EVERYWHERE = ("g++ 4:12, cmake 3.25.1-1, ninja-build 1, lld 1, libssl-dev 3, libcli11-dev 2, libedit-dev 3, "
-              "nlohmann-json3-dev 3, clang-19 1:19.1, libc++-19-dev 1:19.1, libc++abi-19-dev 1:19.1, libc++-dev 1, "
-              "libc++abi-dev 1, ")
+EVERYWHERE = ("ninja-build 1, lld 1, libssl-dev 3, libcli11-dev 2, libedit-dev 3, nlohmann-json3-dev 3, "
+              "clang-24 1:24.1, libc++-24-dev 1:24.1, libc++abi-24-dev 1:24.1, libc++-dev 1, libc++abi-dev 1, ")
 OLD = (EVERYWHERE + "libboost-dev 1.74.0.3, libboost1.74-dev 1.74, libboost1.81-dev 1.81, libboost1.83-dev 1.83, "
-       "clang 1:14.0-55, clang-15 1:15, clang-16 1:16, libc++-16-dev 1:16, libc++abi-16-dev 1:16")
-NEW = EVERYWHERE + "libboost-dev 1.83.0.2+b2, libboost1.88-dev 1.88, clang 1:19.0-63, clang-17 1:17, valkey-tools 8.1.1"
+       "g++ 4:12, cmake 3.25.1-1, clang 1:14.0-55, clang-16 1:16, clang-22 1:22, libc++-22-dev 1:22, "
+       "libc++abi-22-dev 1:22, libclang-rt-22-dev 1:22")
+NEW = (EVERYWHERE + "libboost-dev 1.83.0.2+b2, libboost1.88-dev 1.88, g++ 4:16.1.0-3, g++-16 16.2.0, cmake 4.4.5-1, "
+       "clang 1:24.0-63, clang-23 1:23, valkey-tools 8.1.1")
 
 
 class Machine(unittest.TestCase):
@@ -54,7 +55,7 @@ class Machine(unittest.TestCase):
         self.write(f"{folder}/{name}", f'#!/bin/sh\necho "{name} $*" >>{self.calls}\n{script}\n').chmod(0o755)
 
     def meet_needs_of_demo(self, prefix: str = "usr", compiler: str = "g++") -> None:
-        for name, script in ((compiler, GCC_12), ("cmake", "echo cmake version 4.0.1"), ("ninja", ""),
+        for name, script in ((compiler, GCC_16), ("cmake", "echo cmake version 4.4.0"), ("ninja", ""),
                              ("valkey-server", "echo Valkey server v=8.1.0 sha=0")):
             self.mock(name, script, f"{prefix}/bin")
         for header in HEADERS:
@@ -107,12 +108,11 @@ class Machine(unittest.TestCase):
 
     def test_what_has_no_package_is_named_too(self) -> None:
         self.mock("dnf")
-        self.assertIn("dnf install qemu-user wine llvm\n"
-                      "    from another source, what Debian calls g++-aarch64-linux-gnu",
-                      self.refusal("platforms"))
+        self.assertIn("dnf install git doxygen\n    from another source, what Debian calls mkdocs-material\n",
+                      self.refusal("docs"))
 
     def test_other_prefixes_and_other_names_of_the_compiler_meet_the_needs(self) -> None:
-        self.meet_needs_of_demo("my tools", compiler="g++-13")
+        self.meet_needs_of_demo("my tools", compiler="g++-17")
         self.assertEqual(self.run_script("setup/setup.sh", "--check", "demo"), (1, ""))
         self.assertEqual(self.run_script("setup/setup.sh", "demo", CMAKE_PREFIX_PATH=f"/none:{self.root}/my tools"),
                          (0, ""))
@@ -123,7 +123,7 @@ class Machine(unittest.TestCase):
     def test_apt_may_replace_a_library_that_it_has_installed_by_itself_and_remove_nothing_else(self) -> None:
         self.have_apt(NEW)
         self.mock("apt-mark", '[ "$2" = libchosen1 ] || echo "$2"')
-        self.write("removed", "Remv libc++1-14 [1:14]\nInst libc++1-16 (1:16)\n")
+        self.write("removed", "Remv libc++1-14 [1:14]\nInst libc++1-22 (1:22)\n")
         self.assertIn(" libc++-dev ", self.installed_for("test"))
         for name in ("libchosen1", "libboost1.74-dev", "program"):
             self.calls.write_text("")
@@ -139,8 +139,8 @@ class Machine(unittest.TestCase):
         self.assertEqual(self.run_script("setup/setup.sh", "demo", BOOST_ROOT=f"{self.root}/release"), (0, ""))
 
     def test_old_versions_count_as_missing(self) -> None:
-        for name, script, hint in (("g++", "echo __clang_major__ 10", "GCC 11"), ("g++", "echo 15 4", "Clang 16"),
-                                   ("cmake", "echo cmake version 3.22.1", "3.25"),
+        for name, script, hint in (("g++", "echo __clang_major__ 15", "GCC 16"), ("g++", "echo 21 4", "Clang 22"),
+                                   ("cmake", "echo cmake version 4.3.4", "4.4"),
                                    ("valkey-server", "echo Valkey server v=7.2.5", "version 8")):
             self.meet_needs_of_demo()
             self.mock(name, script)
@@ -171,13 +171,31 @@ class Machine(unittest.TestCase):
     def test_otherwise_the_oldest_that_are(self) -> None:
         self.have_apt(OLD)
         self.assertIn(" libboost1.81-dev ", self.installed_for("demo"))
-        self.assertIn(" clang-16 libc++-16-dev libc++abi-16-dev ", self.installed_for("test"))
+        self.assertIn(" clang-22 libc++-22-dev libc++abi-22-dev ", self.installed_for("test"))
+        self.assertEqual(self.installed_for("check"), " clang-22 libclang-rt-22-dev ")
+        self.have_apt(OLD + ", g++-15 15.2, g++-16 16.2, g++-17 17.1")
+        self.assertRegex(self.installed_for("demo"), r"^ g\+\+-16 ninja-build ")
+
+    def test_a_compiler_and_a_cmake_that_apt_has_only_too_old_are_explained(self) -> None:
+        self.have_apt(OLD)
+        self.assertRegex(self.refusal(), r"(?s)what Debian calls g\+\+ cmake .*must be GCC 16.*must be version 4\.4")
+
+    def test_the_presets_need_the_new_gcc_under_its_plain_name(self) -> None:
+        self.meet_needs_of_demo(compiler="g++-16")
+        self.mock("g++", "echo __clang_major__ 15")
+        self.assertIn("put a link named g++", self.refusal("test"))
+
+    def test_a_clang_with_an_old_standard_library_does_not_count(self) -> None:
+        self.meet_needs_of_demo(compiler="clang++")
+        self.mock("clang++", 'case "$*" in *-P*) echo 22 4 ;; -stdlib=libc++*) ;; *) exit 1 ;; esac')
+        self.assertIn("libstdc++ 16 or libc++ 22", self.refusal())
+        self.assertEqual(self.run_script("setup/setup.sh", "demo", CXXFLAGS="-stdlib=libc++"), (0, ""))
 
     def test_a_supported_clang_is_kept_and_gets_its_own_libcxx(self) -> None:
         self.have_apt(OLD)
         self.mock("clang++", "echo 14 4")
-        self.mock("clang++-19", '[ "$1" = -dumpversion ] && echo 19.1.7 || echo 19 4')
-        self.assertEqual(self.installed_for("test"), " g++ lld libc++-19-dev libc++abi-19-dev ")
+        self.mock("clang++-24", 'case $1 in -dumpversion) echo 24.1.7 ;; -stdlib=*) exit 1 ;; *) echo 24 4 ;; esac')
+        self.assertEqual(self.installed_for("test"), " lld libc++-24-dev libc++abi-24-dev ")
 
     def test_backports_come_from_the_same_mirror_if_only_they_have_a_new_valkey(self) -> None:
         for release in (OLD, OLD + ", valkey-tools 7.2.5"):
@@ -187,6 +205,10 @@ class Machine(unittest.TestCase):
             self.assertIn("URIs: file:/mirror\nSuites: any-backports\n", self.sources.read_text())
             self.sources.unlink()
             (self.root / "suites/2").unlink()
+
+    def test_cmake_may_come_from_the_backports_too(self) -> None:
+        self.have_apt(OLD, backports="cmake 4.4.5-1~bpo13+2")
+        self.assertIn(" cmake=4.4.5-1~bpo13+2 ", self.installed_for("package"))
 
     def test_backports_that_do_not_help_are_not_left_behind(self) -> None:
         for changes in ({}, {"backports": "valkey-tools 8.0.1", "label": "Other"},
@@ -207,7 +229,7 @@ class Machine(unittest.TestCase):
 
     def test_the_demo_needs_neither_gcc_nor_lld_nor_nproc(self) -> None:
         self.meet_needs_of_demo(compiler="clang++")
-        self.mock("clang++", "echo 17 4")
+        self.mock("clang++", "echo 22 4")
         self.mock("valkeyxx_demo", folder="project/build/demo/bin")
         code, said = self.run_script("test/demo.sh")
         self.assertEqual(code, 0, said)
