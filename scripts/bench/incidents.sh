@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Takes valkeyxx and its peers through incidents; the arguments are those of bench/run_incidents.py.
-# With npm, it installs ioredis and GLIDE in build/incidents. PKG_CONFIG_PATH and PYTHONPATH name the other peers.
+# With npm, which must be that of Node.js 26, it installs ioredis and GLIDE in build/incidents.
+# PKG_CONFIG_PATH and PYTHONPATH name the other peers.
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -10,7 +11,7 @@ step "networks: packages" scripts/setup/unpack_packages.sh build/networks/packag
 if command -v npm >/dev/null; then
     mkdir -p build/incidents
     cp bench/incidents/clients/package.json build/incidents
-    step "peers from npm" npm install --prefix build/incidents --ignore-scripts --no-audit --no-fund
+    step "peers from npm" npm install --prefix build/incidents --engine-strict --ignore-scripts --no-audit --no-fund
     export NODE_PATH=$PWD/build/incidents/node_modules
 fi
 

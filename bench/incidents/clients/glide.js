@@ -1,7 +1,7 @@
 // Valkey GLIDE in the benchmark of incidents. It has no mode for Sentinel. It subscribes again by itself.
 "use strict";
 
-const path = require("path");
+const path = require("node:path");
 const glide = require("@valkey/valkey-glide");
 const load = require("./load.js");
 

@@ -1,7 +1,7 @@
 // The load of the Node.js clients in the benchmark of incidents. ../programs.py describes the arguments and the output.
 "use strict";
 
-const { setTimeout: sleep } = require("timers/promises");
+const { setTimeout: sleep } = require("node:timers/promises");
 
 const TAGS = ["{b}", "{c}", "{a}"]; // one for each shard
 const CHANNEL = "news";
