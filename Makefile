@@ -63,13 +63,13 @@ bench: ## Run the main benchmark, or others: ONLY="figures compile footprint inc
 
 ##@ Other systems, compilers, servers and libraries
 
-systems: ## Do what a new user does on bare Debian 12, 13 and testing, and build with the newest libraries; ONLY="debian-13"
+systems: ## Do what a new user does on a bare Debian testing, and build with the newest libraries; ONLY="newest"
 	@scripts/test/systems.sh $(ONLY)
 
-compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-16 g++"
+compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-22 g++"
 	@scripts/test/compilers.sh $(ONLY)
 
-platforms: ## Build for POSIX, macOS, FreeBSD, ARM, musl, Windows, GCC 11 and without TLS, and run what can run here; ONLY="windows"
+platforms: ## Build for POSIX, ARM, Windows and without TLS, and run their tests; ONLY="windows"
 	@scripts/test/platforms.sh $(ONLY)
 
 servers: ## Run the integration tests on other versions of Valkey and on Redis; ONLY="redis valkey-9", SERVER_DIRS=

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what a small program costs to compile: the same one with different libraries, side by side.
 
-    bench/run_compile.py              5 rounds with g++ and with clang++-16, as far as they are there
+    bench/run_compile.py              5 rounds with g++ and with clang++-22, as far as they are there
     bench/run_compile.py --rounds 9 --compiler g++
 
 Times are CPU seconds of the compiler with -O2, the median of all rounds. A library whose headers are not on the machine
@@ -29,7 +29,7 @@ PROGRAMS = {  # what to include to see whether the library is there, by the prog
 def arguments():
     p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     p.add_argument("--rounds", type=int, default=5, help="compilations of each program (%(default)s)")
-    p.add_argument("--compiler", action="append", default=[], help="may be repeated; default: g++ and clang++-16")
+    p.add_argument("--compiler", action="append", default=[], help="may be repeated; default: g++ and clang++-22")
     return p.parse_args()
 
 
@@ -52,7 +52,7 @@ def cpu_seconds(compiler, program):
 
 def main():
     a = arguments()
-    compilers = [c for c in a.compiler or ["g++", "clang++-16"] if shutil.which(c)]
+    compilers = [c for c in a.compiler or ["g++", "clang++-22"] if shutil.which(c)]
     if not compilers:
         sys.exit("bench/run_compile.py: no compiler found")
     print("| compiler | program | CPU s | ratio to valkeyxx |\n|---|---|--:|--:|")

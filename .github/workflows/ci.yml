@@ -1,6 +1,6 @@
 # GitHub Actions: `.ci/run`, `make demo` and `make test` for each change, and `make long` once a week. They install what
-# they need. `.ci/run` and `make long` need Clang 16 and its linters, which of these systems only Debian 12 has.
-# Only actionlint has checked this file; it has not run on GitHub.
+# they need, except GCC 16 and CMake 4.4. Only Debian testing has that GCC; it takes CMake from experimental, and
+# clang-format 16 from Debian 12. This file has not run on GitHub.
 name: CI
 
 on:
@@ -20,14 +20,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
-      image: debian:12
+      image: debian:testing
       # Tests make network namespaces, and sanitizers need `setarch -R`. --init reaps the servers that tests kill.
       options: --privileged --init
     steps:
-      - name: Install what the checkout and the cache need
+      - name: Install GCC and what the checkout and the cache need
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git make zstd
+          apt-get install -y --no-install-recommends ca-certificates g++ git make zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
       - uses: actions/cache@v5
@@ -35,6 +35,10 @@ jobs:
           path: ~/.cache/ccache
           key: check-${{ github.sha }}
           restore-keys: check-
+      - name: Install CMake 4.4 and clang-format 16
+        run: |
+          scripts/setup/install_from.sh experimental cmake/experimental cmake-data/experimental
+          scripts/setup/install_from.sh bookworm clang-format-16
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6
@@ -42,30 +46,26 @@ jobs:
           name: logs-of-check
           path: build/logs
 
-  current:
+  demo-and-test:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        # Testing changes by itself, so it runs once a week, and cannot fail a change.
-        release: ${{ fromJSON(github.event_name == 'schedule' && '["13", "testing"]' || '["13"]') }}
     container:
-      image: debian:${{ matrix.release }}
+      image: debian:testing
       options: --privileged --init
     steps:
-      - name: Install what the checkout needs
+      - name: Install GCC and what the checkout needs
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git make
+          apt-get install -y --no-install-recommends ca-certificates g++ git make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
+      - run: scripts/setup/install_from.sh experimental cmake/experimental cmake-data/experimental
       - run: make demo
       - run: make test
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: logs-of-debian-${{ matrix.release }}
+          name: logs-of-demo-and-test
           path: build/logs
 
   long:
@@ -73,13 +73,13 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
-      image: debian:12
+      image: debian:testing
       options: --privileged --init
     steps:
-      - name: Install what the checkout and the cache need
+      - name: Install GCC and what the checkout and the cache need
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git make zstd
+          apt-get install -y --no-install-recommends ca-certificates g++ git make zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -91,6 +91,10 @@ jobs:
             ~/.cache/valkeyxx
           key: long-${{ github.sha }}
           restore-keys: long-
+      - name: Install CMake 4.4 and clang-format 16
+        run: |
+          scripts/setup/install_from.sh experimental cmake/experimental cmake-data/experimental
+          scripts/setup/install_from.sh bookworm clang-format-16
       - run: make long
       - if: failure()
         uses: actions/upload-artifact@v6

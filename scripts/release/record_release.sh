@@ -21,15 +21,15 @@ releases=tests/compatibility/releases
 [[ $({ cut -d ' ' -f 1 "$releases/list.txt" && echo "$version"; } | grep -v '^#' | sort -V | tail -n 1) == "$version" ]] ||
     refuse "$releases/list.txt has a later release than $version: record only the newest"
 
-set_up demo test
+set_up demo test check
 work=build/record/$commit
 rm -rf "$work/recorded"
 mkdir -p "$work/source" "$work/recorded"
 git archive "$commit" | tar -x -C "$work/source"
-step "record: configure" cmake -S "$work/source" -B "$work/build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16 \
+step "record: configure" cmake -S "$work/source" -B "$work/build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-22 \
     -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF
 step "record: build" cmake --build "$work/build" -j "$jobs" --target valkeyxx_cli
-step "record: writer" clang++-16 -std=c++20 -I"$work/source/include" \
+step "record: writer" clang++-22 -std=c++20 -I"$work/source/include" \
     tests/compatibility/data/record_data.cpp "$work/build/src/libvalkeyxx.a" -lssl -lcrypto -lzstd -lprotobuf -pthread \
     -o "$work/record_data"
 

@@ -76,7 +76,7 @@ def all_checks() -> Checks:
     soaks = ("chaos", "failovers", "maintenance", "scaling", "networks", "patterns", "advice", "repeat")
     checks |= {name: ["make", "soak", f"ONLY={name}"] for name in soaks}
     # `newest` fetches the other Boost that `hosts` uses.
-    checks |= {f"system-{name}": [systems, name] for name in ("debian-12", "debian-13", "debian-testing", "newest")}
+    checks |= {f"system-{name}": [systems, name] for name in ("debian-testing", "newest")}
     targets = ("package", "fuzz", "mutations", "compilers", "hosts", "opentelemetry", "long")
     checks |= {name: ["make", name] for name in targets}
     checks |= {name: ["scripts/test/sanitize.sh", name] for name in ("asan", "tsan")}

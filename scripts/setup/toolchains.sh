@@ -1,6 +1,7 @@
-# Compilers and libraries for other platforms; sourced by platforms.sh. Each platform has the folder $work:
+# Compilers and libraries for other platforms; sourced by platforms.sh and hosts.sh. Each platform has the folder $work:
 #
 #   bin/cc, bin/c++   its compilers
+#   gcc/              the unpacked cross compiler that they run
 #   prefix/           its libraries; CMake looks nowhere else
 #   toolchain.cmake
 # shellcheck shell=bash disable=SC2154  # steps.sh and platforms.sh set the variables
@@ -29,25 +30,28 @@ toolchain() {
         "set(ENV{PKG_CONFIG_LIBDIR} $work/prefix/lib/pkgconfig)" "${@:5}" >"$work/toolchain.cmake"
 }
 
-# zig_toolchain SYSTEM PROCESSOR TARGET: Clang and libc++, with the headers of many systems.
-zig_toolchain() {
-    local zig tool
-    if ! zig=$(command -v zig); then
-        command -v micromamba >/dev/null || { echo "install zig 0.15, or micromamba to get it" && return 1; }
-        zig=$PWD/build/zig/bin/zig
-        [[ -x $zig ]] || micromamba create -y -p "$PWD/build/zig" --override-channels -c conda-forge zig=0.15 || return
-    fi
-    # Without these options, it would add debug information and a sanitizer.
-    local options="-target $3 -g0 -fno-sanitize=undefined"
-    toolchain "$1" "$2" "$zig cc $options" "$zig c++ $options" \
-        "set(CMAKE_AR $work/bin/ar)" "set(CMAKE_RANLIB $work/bin/ranlib)" "set(CMAKE_INSTALL_NAME_TOOL false)"
-    for tool in ar ranlib; do write_script "$work/bin/$tool" "exec $zig $tool \"\$@\""; done
-}
+# cross_gcc TRIPLE PACKAGE: unpacks a cross compiler of Debian testing into $work/gcc, since Debian 12 has only GCC 12.
+# Nothing is installed. Its programs need a newer glibc, so each becomes a script that starts it with the unpacked one.
+cross_gcc() (
+    local root=$work/gcc file libraries
+    [[ ! -f $root/complete ]] || return 0
+    rm -rf "$root" && private_apt "$root/apt" testing && apt-get update -q --error-on=any &&
+        apt-get install -q -y --download-only --no-install-recommends "$2" || return
+    for file in "$root"/apt/cache/archives/*.deb; do dpkg-deb -x "$file" "$root" || return; done
+    libraries=$root/usr/lib/x86_64-linux-gnu
+    while IFS= read -r file; do
+        [[ $(head -c 4 "$file" | tr -d '\0') == $'\x7fELF' ]] || continue
+        mv "$file" "$file.elf"
+        write_script "$file" \
+            "exec $libraries/ld-linux-x86-64.so.2 --library-path $libraries --argv0 \"\$0\" $file.elf \"\$@\""
+    done <<<"$(find "$root"/usr/{bin,lib/gcc*,libexec} -type f -executable -path "$root/*$1*" ! -name '*.so*')"
+    rm -rf "$root/apt" && touch "$root/complete"
+)
 
 # From the sources that libgtest-dev installs.
 add_gtest() {
     cmake -S /usr/src/googletest -B "$work/gtest" -G Ninja --toolchain "$work/toolchain.cmake" -DBUILD_GMOCK=ON \
-        -DCMAKE_CXX_STANDARD=20 -DCMAKE_INSTALL_PREFIX="$work/prefix" -DCMAKE_INSTALL_LIBDIR=lib &&
+        -DCMAKE_CXX_STANDARD=23 -DCMAKE_INSTALL_PREFIX="$work/prefix" -DCMAKE_INSTALL_LIBDIR=lib &&
         cmake --build "$work/gtest" -j "$jobs" --target install
 }
 

@@ -2,7 +2,7 @@
 # Builds the library and three examples with each compiler and standard library that is installed, runs the examples on a
 # cluster, and prints a table of what passed. The exit code is 0 if everything did.
 #
-#   scripts/test/compilers.sh [NAME...]     only those whose names begin so, such as g++ or clang++-16-libc++
+#   scripts/test/compilers.sh [NAME...]     only those whose names begin so, such as g++ or clang++-22-libc++
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -13,18 +13,16 @@ wanted=("$@")
 all_passed=true
 table=
 
-# Each compiler with its flags: "clang++-16", "clang++-16 -stdlib=libc++".
+# Each compiler with its flags: "clang++-22", "clang++-22 -stdlib=libc++".
 compilers() {
     local name
-    for name in g++-{11..20} clang++-{16..30}; do
+    for name in g++ g++-{16..30} clang++-{22..40}; do
         command -v "$name" >/dev/null || continue
-        echo "$name"
-        [[ $name != clang* ]] || ! has_libcxx "$name" || echo "$name -stdlib=libc++"
+        [[ $name != g++-* || ! $(command -v "$name") -ef $(command -v g++) ]] || continue
+        ! has_new_library "$name" || echo "$name"
+        [[ $name != clang* ]] || ! has_new_library "$name" -stdlib=libc++ || echo "$name -stdlib=libc++"
     done
 }
-
-has_libcxx() { "$1" -stdlib=libc++ -x c++ - -o /dev/null <<<'#include <string>
-int main() { return std::string{}.size() == 0 ? 0 : 1; }' 2>/dev/null; }
 
 # As `step`, but a failure ends only this compiler's column.
 passes() {
@@ -37,9 +35,8 @@ passes() {
     fi
 }
 
-# Newer compilers find what is deprecated in the headers of an older standard library.
 build_library() {
-    cmake -S . -B "$1/library" -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER="$2" -DCMAKE_CXX_FLAGS="$3 -Wno-error=deprecated-declarations" \
+    cmake -S . -B "$1/library" -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER="$2" -DCMAKE_CXX_FLAGS="$3" \
         -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DVALKEYXX_WERROR=ON \
         -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_TOOLS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF &&
         cmake --build "$1/library" -j "$jobs" && cmake --install "$1/library" --prefix "$PWD/$1/installed"

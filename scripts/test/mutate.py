@@ -157,7 +157,7 @@ def build(programs: set[str], jobs: int, unoptimized: bool) -> None:
     # Optimized as little as keeps the simulation quick: most of the time goes into compiling.
     compiler = ["-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER=g++", "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -DNDEBUG"]
     if unoptimized:
-        compiler = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_COMPILER=clang++-16",
+        compiler = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_COMPILER=clang++-22",
                     "-DCMAKE_CXX_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVALKEYXX_PRECOMPILED_HEADERS=ON"]
     flags = f"-include {SOURCE / 'tests/mutations/switch.hpp'} -w"
     # CMake would forget all other settings at a change of the compiler.

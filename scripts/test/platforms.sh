@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# `make platforms`: builds valkeyxx for each platform in docs/platforms.md, runs what can run here, and
+# `make platforms`: builds valkeyxx for the platforms in tests/integration/README.md, runs their tests, and
 # prints what passed. The exit code is 0 if everything did. It runs on Debian 12 for x86-64.
 #
 #   scripts/test/platforms.sh [NAME...]     only those whose names begin so, such as windows or posix
 #   scripts/test/platforms.sh --one NAME    exactly that one
 #   scripts/test/platforms.sh --list        prints the names
 set -euo pipefail
-platforms=(posix posix-tsan no-tls macos freebsd aarch64 musl windows gcc-11)
+platforms=(posix posix-tsan no-tls aarch64 windows)
 [[ ${1-} != --list ]] || exec echo "${platforms[@]}"
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
@@ -78,38 +78,15 @@ no_tls() {
     unit_tests
 }
 
-cross_options=()  # further ones for CMake
-
-# only_compiled SYSTEM PROCESSOR TARGET_OF_ZIG TARGET_OF_OPENSSL [OPTION OF OPENSSL...]
-only_compiled() {
-    step "$name: toolchain" zig_toolchain "${@:1:3}"
-    step "$name: OpenSSL" add_openssl_source "${@:4}" AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
-    configure_cross -O0 -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF \
-        "${cross_options[@]}"
-    build build valkeyxx_cli
-    # There is no libedit to link, so its user is compiled with this machine's header.
-    step "$name: libedit" "$work/bin/c++" -std=c++20 -Wall -Wextra -Werror -DVALKEYXX_HAS_LIBEDIT -I{include,src,.} \
-        -isystem "$work/prefix/include" -c cli/prompt/libedit_editor.cpp -o "$work/libedit_editor.o"
-}
-
-# zig lacks the headers of CommonCrypto. It has the header of the system's libiconv, but nothing to link: a text stub,
-# as in Apple's SDK, says what that library exports.
-macos() {
-    mkdir -p "$work/prefix/lib"
-    printf '%s\n' '--- !tapi-tbd' 'tbd-version: 4' 'targets: [ arm64-macos ]' "install-name: '/usr/lib/libiconv.2.dylib'" \
-        'exports:' '  - targets: [ arm64-macos ]' '    symbols: [ _iconv, _iconv_close, _iconv_open ]' '...' \
-        >"$work/prefix/lib/libiconv.tbd"
-    cross_options=(-DIconv_LIBRARY="$work/prefix/lib/libiconv.tbd" -DIconv_INCLUDE_DIR="$work/prefix/include")
-    only_compiled Darwin arm64 aarch64-macos darwin64-arm64-cc CPPFLAGS=-DOPENSSL_NO_APPLE_CRYPTO_RANDOM
-}
-freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd BSD-x86_64; }
-
 aarch64() {
-    local triple=aarch64-linux-gnu
-    export QEMU_LD_PREFIX=/usr/$triple VALKEYXX_TEST_TIME_FACTOR=5
-    toolchain Linux aarch64 $triple-gcc $triple-g++ "set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64)" \
-        "set(CMAKE_NM $triple-nm)" "set(CMAKE_OBJCOPY $triple-objcopy)"
-    write_script "$work/bin/clang++" "exec clang++-16 --target=$triple \"\$@\""
+    local triple=aarch64-linux-gnu root=$work/gcc
+    local tools=$root/usr/bin/$triple
+    export QEMU_LD_PREFIX=$root/usr/$triple VALKEYXX_TEST_TIME_FACTOR=5
+    step "$name: compiler" cross_gcc $triple g++-$triple
+    toolchain Linux aarch64 "$tools-gcc --sysroot=$root" "$tools-g++ --sysroot=$root" \
+        "set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64)" "set(CMAKE_AR $tools-ar)" "set(CMAKE_RANLIB $tools-ranlib)" \
+        "set(CMAKE_NM $tools-nm)" "set(CMAKE_OBJCOPY $tools-objcopy)"
+    write_script "$work/bin/clang++" "exec clang++-22 --target=$triple --sysroot=$root --gcc-toolchain=$root/usr \"\$@\""
     step "$name: OpenSSL" add_openssl_package arm64 $triple
     step "$name: GoogleTest" add_gtest
     configure_cross -O1 -DVALKEYXX_BUILD_TOOLS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF \
@@ -118,27 +95,18 @@ aarch64() {
     unit_tests -E _random_test  # these would take many minutes
 }
 
-musl() {
-    step "$name: toolchain" zig_toolchain Linux x86_64 x86_64-linux-musl
-    step "$name: OpenSSL" add_openssl_source linux-x86_64 AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
-    step "$name: GoogleTest" add_gtest
-    # zig would give threads 8 MiB of stack. This is musl's default, as on Alpine.
-    configure_cross -O0 -DVALKEYXX_BUILD_TOOLS=OFF -DCMAKE_EXE_LINKER_FLAGS=-Wl,-z,stack-size=131072
-    unit_tests
-    build "build examples" valkeyxx_examples
-    example_tests "$work/bin/examples" '-*whole_values'
-}
-
 windows() {
     local triple=x86_64-w64-mingw32 program
+    local tools=$work/gcc/usr/bin/$triple
     export WINEPREFIX=$work/wine WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='
     in_memory=()  # Debian's Wine finds its server by TMPDIR
     unset SSL_CERT_FILE SSL_CERT_DIR  # they would replace the certificate store
+    step "$name: compiler" cross_gcc $triple g++-mingw-w64-x86-64-posix
     # LLVM's archiver and linker: those of GNU take minutes for unoptimized objects.
-    toolchain Windows AMD64 $triple-gcc-posix $triple-g++-posix "set(CMAKE_CROSSCOMPILING_EMULATOR wine)" \
-        "set(CMAKE_AR $(command -v llvm-ar))" "set(CMAKE_RANLIB $(command -v llvm-ranlib))"
+    toolchain Windows AMD64 "$tools-gcc-posix" "$tools-g++-posix" "set(CMAKE_CROSSCOMPILING_EMULATOR wine)" \
+        "set(CMAKE_RC_COMPILER $tools-windres)" "set(CMAKE_AR $(command -v llvm-ar))" "set(CMAKE_RANLIB $(command -v llvm-ranlib))"
     write_script "$work/bin/collect2" 'exec ld.lld "$@"'  # Debian's GCC for Windows ignores -fuse-ld
-    step "$name: OpenSSL" add_openssl_source mingw64 AR=$triple-ar RANLIB=$triple-ranlib RC=$triple-windres
+    step "$name: OpenSSL" add_openssl_source mingw64 AR="$tools-ar" RANLIB="$tools-ranlib" RC="$tools-windres"
     step "$name: GoogleTest" add_gtest
     # Wine's services would keep the output of the first program open.
     write_script "$work/bin/start_wine" '! wineserver -p20 </dev/null &>/dev/null || wineboot </dev/null &>/dev/null'
@@ -159,14 +127,6 @@ $work/bin/start_wine
     # The others send signals to the programs, or need libraries that are not built here.
     example_tests "$work/launchers" '-*whole_values:*sigterm*:*leader_election*:*http_service*'
     wineserver --kill || true
-}
-
-# As in the release build, Clang compiles the tests. Those of the patterns run the library's own coroutines.
-gcc_11() {
-    configure_preset release -DCMAKE_CXX_COMPILER=g++-11 -DVALKEYXX_BUILD_BENCH=OFF
-    build build valkeyxx_examples valkeyxx_cli
-    unit_tests
-    integration_tests asio examples patterns
 }
 
 set_up demo test check platforms

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# Does what a new user does, on bare releases of Debian and with the newest tools and libraries.
+# Does what a new user does, on a bare Debian testing and with the newest tools and libraries.
 #
-#   scripts/test/systems.sh [NAME...]     only those whose names begin so, such as debian-13 or newest
+#   scripts/test/systems.sh [NAME...]     only those whose names begin so, such as debian or newest
 #
-#   debian-{12,13,testing}-readme     the first program of README.md, by its steps
-#   debian-{12,13,testing}-commands   `make demo` and `make test`
-#   newest                            the working tree with the newest GCC, CMake and libraries of conda-forge
+#   debian-testing-readme     the first program of README.md, by its steps
+#   debian-testing-commands   `make demo` and `make test`
+#   newest                    the working tree with the newest GCC, CMake and libraries of conda-forge
 #
-# Each run for Debian gets a new root from debootstrap, with only make, git and a clone of HEAD added; this needs root
-# rights. A root stays in build/systems only after a failure. `newest` needs micromamba. Downloads are kept in
-# ~/.cache/valkeyxx/systems, which may be deleted at any time between runs.
+# Each run for Debian gets a new root from debootstrap, with only make, git, a clone of HEAD, GCC 16 and CMake 4.4 added;
+# this needs root rights. No earlier release has that GCC, and CMake comes from experimental. A root stays in build/systems
+# only after a failure. `newest` needs micromamba. Downloads are kept in ~/.cache/valkeyxx/systems, which may be deleted at
+# any time between runs.
 set -euo pipefail
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
@@ -49,11 +50,12 @@ make_root() {
     mirror=$(debian_mirror) && rm -rf --one-file-system "$root" && mkdir -p "$root" "$packages/partial" &&
         isolated debootstrap --variant=minbase --include=make,git --cache-dir="$packages" "$1" "$root" "${mirror#* }" &&
         git clone --quiet --no-hardlinks . "$root/root/valkeyxx" &&
-        rm -r "$root/var/lib/apt/lists" &&  # as in a container, apt knows no package before its first update
         # It uses the mirror of this machine, and so needs what this machine has configured for that mirror.
         apt-config dump | sed -En '/^Acquire::(Check-(Date|Valid-Until)|https?::Proxy)/p' >"$root/etc/apt/apt.conf.d/mirror" &&
         # Every installed system and every container has this file.
-        printf '127.0.0.1 localhost\n::1 localhost\n' >"$root/etc/hosts"
+        printf '127.0.0.1 localhost\n::1 localhost\n' >"$root/etc/hosts" &&
+        in_root scripts/setup/install_from.sh experimental g++ {cmake,cmake-data}/experimental &&
+        rm -r "$root/var/lib/apt/lists"  # as in a container, apt knows no package before its first update
 }
 
 # readme_block LANGUAGE TEXT: the one block of the clone's README in this language that has this text.
@@ -91,16 +93,10 @@ run_by_readme() {
 
 # debian NAME: one of the names that begin with debian-.
 debian() {
-    local system=${1%-*} release root=$PWD/build/systems/$1 packages
-    packages=$downloads/$system
-    case $system in
-        debian-12) release=bookworm ;;
-        debian-13) release=trixie ;;
-        debian-testing) release=testing ;;
-    esac
+    local root=$PWD/build/systems/$1 packages=$downloads/debian-testing
     ((EUID == 0)) || { echo "$1 needs root rights" >&2 && exit 1; }
     set_up systems
-    step "$1: root" make_root "$release"
+    step "$1: root" make_root testing
     if [[ $1 == *-readme ]]; then
         step "$1: install" without_warning install_by_readme
         step "$1: program" without_warning run_by_readme
@@ -122,7 +118,7 @@ without_warning() {
 # Tools and libraries have a folder each, since CMake's own needs would hold OpenSSL back.
 install_newest() {
     local create=(micromamba create --yes --quiet --override-channels --channel conda-forge --prefix)
-    "${create[@]}" "$tools" gxx cmake ninja &&
+    "${create[@]}" "$tools" 'gxx>=16' 'cmake>=4.4' ninja &&
         "${create[@]}" "$libraries" openssl libboost-devel cli11 nlohmann_json libedit gtest gmock &&
         echo "versions:" "$tools"/conda-meta/{gxx,cmake}-[0-9]* "$libraries"/conda-meta/{openssl,libboost,cli11}-[0-9]* |
         sed -E 's#/[^ ]*/##g; s/-[^- ]*\.json//g'
@@ -160,7 +156,7 @@ newest() {
     tests "newest: tests" ctest --test-dir "$work/valkeyxx" -j "$jobs" -R '^(unit\.io|integration\.(tls|asio)_.*)$'
 }
 
-names=(debian-{13,12,testing}-{readme,commands} newest)
+names=(debian-testing-{readme,commands} newest)
 for beginning in "$@"; do
     [[ " ${names[*]}" == *" $beginning"* ]] || { echo "no name begins with $beginning: ${names[*]}" >&2 && exit 2; }
 done

@@ -4,7 +4,7 @@
     hosts_test.py BUILT COMPILER [Quick | Long | CLASS.TEST ...]
 
 BUILT is a build with the static and the shared library, and that for tests; everything is written below it.
-OTHER_BOOST may name the include folder of another version of Boost.
+OTHER_BOOST may name the include folder of another version of Boost, and WINDOWS_COMPILER the g++ of mingw-w64.
 """
 from __future__ import annotations
 
@@ -175,7 +175,7 @@ class Quick(Situations):
 
     def test_an_archive_that_cannot_be_renamed_stays_as_it_is(self) -> None:
         source = written("bitcode.cpp", "namespace boost { void function() {} }")
-        run("ar", "rcs", "bitcode.a", compiled(source, "-flto", compiler="clang++-16"))
+        run("ar", "rcs", "bitcode.a", compiled(source, "-flto", compiler="clang++-22"))
         before = (WORK / "bitcode.a").read_bytes()
         said = run("cmake", "-DARCHIVE=bitcode.a", "-DNM=nm", "-DOBJCOPY=objcopy", "-DSUFFIX=.ours",
                    "-P", ROOT / "cmake/rename_boost.cmake")
@@ -240,7 +240,7 @@ class Long(Situations):
         read = run(COMPILER, "-M", *package("--cflags", "valkeyxx"), written("v.cpp", includes(["boost/version.hpp"])))
         (WORK / "only_boost").mkdir()
         (WORK / "only_boost/boost").symlink_to(Path(read.split()[-1]).parent)
-        mingw = "x86_64-w64-mingw32-g++-posix"
+        mingw = os.environ.get("WINDOWS_COMPILER", "x86_64-w64-mingw32-g++-posix")
         self.compiles_beside(["winsock2.h", "windows.h"], "", "-isystemonly_boost", compiler=mingw)  # as Asio demands
         diagnostics(written("windows.cpp", includes(["windows.h", "valkeyxx/valkeyxx.hpp"])), compiler=mingw)
 
@@ -253,7 +253,7 @@ class Long(Situations):
     def test_the_thread_sanitizer_is_quiet(self) -> None:
         for shared in False, True:
             self.sanitizer_is_quiet("thread", DEPLOYMENTS, shared=shared)
-            self.sanitizer_is_quiet("thread", DEPLOYMENTS, "clang++-16", "-O2", shared)
+            self.sanitizer_is_quiet("thread", DEPLOYMENTS, "clang++-22", "-O2", shared)
 
     def test_the_address_sanitizer_is_quiet(self) -> None:
         self.sanitizer_is_quiet("address,undefined", DEPLOYMENTS)
