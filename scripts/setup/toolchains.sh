@@ -30,6 +30,21 @@ toolchain() {
         "set(ENV{PKG_CONFIG_LIBDIR} $work/prefix/lib/pkgconfig)" "${@:5}" >"$work/toolchain.cmake"
 }
 
+# zig_toolchain SYSTEM PROCESSOR TARGET: Clang and libc++, with the headers of many systems.
+zig_toolchain() {
+    local zig tool
+    if ! zig=$(command -v zig); then
+        command -v micromamba >/dev/null || { echo "install zig 0.15, or micromamba to get it" && return 1; }
+        zig=$PWD/build/zig/bin/zig
+        [[ -x $zig ]] || micromamba create -y -p "$PWD/build/zig" --override-channels -c conda-forge zig=0.15 || return
+    fi
+    # Without these options, it would add debug information and a sanitizer.
+    local options="-target $3 -g0 -fno-sanitize=undefined"
+    toolchain "$1" "$2" "$zig cc $options" "$zig c++ $options" \
+        "set(CMAKE_AR $work/bin/ar)" "set(CMAKE_RANLIB $work/bin/ranlib)" "set(CMAKE_INSTALL_NAME_TOOL false)"
+    for tool in ar ranlib; do write_script "$work/bin/$tool" "exec $zig $tool \"\$@\""; done
+}
+
 # cross_gcc TRIPLE PACKAGE: unpacks a cross compiler of Debian testing into $work/gcc, since Debian 12 has only GCC 12.
 # Nothing is installed. Its programs need a newer glibc, so each becomes a script that starts it with the unpacked one.
 cross_gcc() (

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# `make platforms`: builds valkeyxx for the platforms in tests/integration/README.md, runs their tests, and
+# `make platforms`: builds valkeyxx for the platforms in tests/integration/README.md, runs what can run here, and
 # prints what passed. The exit code is 0 if everything did. It runs on Debian 12 for x86-64.
 #
 #   scripts/test/platforms.sh [NAME...]     only those whose names begin so, such as windows or posix
 #   scripts/test/platforms.sh --one NAME    exactly that one
 #   scripts/test/platforms.sh --list        prints the names
 set -euo pipefail
-platforms=(posix posix-tsan no-tls aarch64 windows)
+platforms=(posix posix-tsan no-tls macos freebsd aarch64 musl windows)
 [[ ${1-} != --list ]] || exec echo "${platforms[@]}"
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
@@ -78,6 +78,32 @@ no_tls() {
     unit_tests
 }
 
+cross_options=()  # further ones for CMake
+
+# only_compiled SYSTEM PROCESSOR TARGET_OF_ZIG TARGET_OF_OPENSSL [OPTION OF OPENSSL...]
+only_compiled() {
+    step "$name: toolchain" zig_toolchain "${@:1:3}"
+    step "$name: OpenSSL" add_openssl_source "${@:4}" AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
+    configure_cross -O0 -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF \
+        "${cross_options[@]}"
+    build build valkeyxx_cli
+    # There is no libedit to link, so its user is compiled with this machine's header.
+    step "$name: libedit" "$work/bin/c++" -std=c++23 -Wall -Wextra -Werror -DVALKEYXX_HAS_LIBEDIT -I{include,src,.} \
+        -isystem "$work/prefix/include" -c cli/prompt/libedit_editor.cpp -o "$work/libedit_editor.o"
+}
+
+# zig lacks the headers of CommonCrypto. It has the header of the system's libiconv, but nothing to link: a text stub,
+# as in Apple's SDK, says what that library exports.
+macos() {
+    mkdir -p "$work/prefix/lib"
+    printf '%s\n' '--- !tapi-tbd' 'tbd-version: 4' 'targets: [ arm64-macos ]' "install-name: '/usr/lib/libiconv.2.dylib'" \
+        'exports:' '  - targets: [ arm64-macos ]' '    symbols: [ _iconv, _iconv_close, _iconv_open ]' '...' \
+        >"$work/prefix/lib/libiconv.tbd"
+    cross_options=(-DIconv_LIBRARY="$work/prefix/lib/libiconv.tbd" -DIconv_INCLUDE_DIR="$work/prefix/include")
+    only_compiled Darwin arm64 aarch64-macos darwin64-arm64-cc CPPFLAGS=-DOPENSSL_NO_APPLE_CRYPTO_RANDOM
+}
+freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd BSD-x86_64; }
+
 aarch64() {
     local triple=aarch64-linux-gnu root=$work/gcc
     local tools=$root/usr/bin/$triple
@@ -93,6 +119,17 @@ aarch64() {
         -DVALKEYXX_TEST_COMPILER="$work/bin/clang++" -DVALKEYXX_PRECOMPILED_HEADERS=ON
     integration_tests topology cluster
     unit_tests -E _random_test  # these would take many minutes
+}
+
+musl() {
+    step "$name: toolchain" zig_toolchain Linux x86_64 x86_64-linux-musl
+    step "$name: OpenSSL" add_openssl_source linux-x86_64 AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
+    step "$name: GoogleTest" add_gtest
+    # zig would give threads 8 MiB of stack. This is musl's default, as on Alpine.
+    configure_cross -O0 -DVALKEYXX_BUILD_TOOLS=OFF -DCMAKE_EXE_LINKER_FLAGS=-Wl,-z,stack-size=131072
+    unit_tests
+    build "build examples" valkeyxx_examples
+    example_tests "$work/bin/examples" '-*whole_values'
 }
 
 windows() {
