@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(STRINGS include/valkeyxx/version.hpp version_line REGEX "string_view version")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" valkeyxx_version "${version_line}")
@@ -8,6 +8,7 @@ project(valkeyxx
   DESCRIPTION "C++20 client library for Valkey: Cluster and Sentinel, synchronous and asynchronous"
   LANGUAGES CXX)
 
+include(cmake/compiler.cmake)
 include(cmake/system.cmake)
 
 option(VALKEYXX_TLS "Support TLS and AWS IAM, which need OpenSSL" ON)
@@ -22,9 +23,6 @@ option(VALKEYXX_SHARED_TOO "Build and install a shared library beside the static
 option(VALKEYXX_WERROR "Treat warnings in our own code as errors" OFF)
 option(VALKEYXX_UNITY_BUILD "Compile many files together, which takes a sixth of the time" ON)
 
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

@@ -6,10 +6,8 @@ if(NOT Boost_NO_BOOST_CMAKE)
   find_package(Boost 1.81 CONFIG QUIET HINTS ${BOOST_ROOT} ENV BOOST_ROOT ENV BOOSTROOT)
 endif()
 if(Boost_NO_BOOST_CMAKE OR NOT Boost_FOUND)
-  # An unpacked release has no files for CMake. Only the module FindBoost finds it, which CMake 3.30 hides behind a policy.
-  if(POLICY CMP0167)
-    cmake_policy(SET CMP0167 OLD)
-  endif()
+  # An unpacked release has no files for CMake. Only the module FindBoost finds it, which CMake hides behind a policy.
+  cmake_policy(SET CMP0167 OLD)
   find_package(Boost 1.81 MODULE QUIET)
 endif()
 if(NOT Boost_FOUND)

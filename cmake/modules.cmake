@@ -68,10 +68,6 @@ function(valkeyxx_part name)
   set_target_properties(${target} PROPERTIES
     POSITION_INDEPENDENT_CODE ON UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
   valkeyxx_warnings(${target})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-    # GCC 11 sees accesses out of bounds where it has inlined vector::insert() and string_view::find().
-    target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-stringop-overread -Wno-stringop-overflow)
-  endif()
   # Users' objects of static storage may outlive ours: see src/base/immortal.hpp.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wexit-time-destructors>)
   set_property(GLOBAL APPEND PROPERTY VALKEYXX_PARTS ${target})

@@ -3,7 +3,7 @@
 # Besides our own functions, these keep their names, since a program may share an io_context with the library:
 #  - the names of types, by which Asio finds its services and handlers catch exceptions;
 #  - the thread's list of running event loops, in which the reactor of one copy looks for the run() of the other.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(shared "^_Z(GV)?Z?NK?8valkeyxx|^_ZTS|10call_stack.*4top_E$|15keyword_tss_ptr.*6value_E$")
 
 execute_process(COMMAND ${NM} --defined-only ${ARCHIVE} OUTPUT_VARIABLE listed ERROR_VARIABLE why RESULT_VARIABLE failed)

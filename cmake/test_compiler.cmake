@@ -7,7 +7,7 @@ set(VALKEYXX_TEST_COMPILER "" CACHE STRING
 if(VALKEYXX_TEST_COMPILER STREQUAL "any")
   include(${CMAKE_CURRENT_LIST_DIR}/find_clang.cmake)
   if(VALKEYXX_BUILD_TESTS AND NOT VALKEYXX_CLANG)
-    message(FATAL_ERROR "The tests need Clang 16 or newer: run scripts/setup/setup.sh test, or set VALKEYXX_CLANG")
+    message(FATAL_ERROR "The tests need Clang 22 or newer: run scripts/setup/setup.sh test, or set VALKEYXX_CLANG")
   endif()
   set(VALKEYXX_TEST_COMPILER ${VALKEYXX_CLANG})
 endif()

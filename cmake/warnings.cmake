@@ -8,10 +8,10 @@ function(valkeyxx_warnings target)
   target_compile_options(${target} PRIVATE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor -Woverloaded-virtual
     $<$<BOOL:${VALKEYXX_WERROR}>:-Werror>
-    # GCC 12 sees overlapping copies where string + string is inlined (its bug 105651).
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
-    # GCC 12 takes the members of a moved std::variant for uninitialized once Asio's handlers are inlined around it.
+    # GCC takes the members of a moved std::variant for uninitialized once Asio's handlers are inlined around it.
     $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
+    # GCC takes a file that is compiled with others for a header, whose local types it would not have as members.
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
     # GCC cannot see fences under TSan and says so for each one in Boost.Asio.
     $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
 endfunction()

@@ -47,9 +47,7 @@ asio::awaitable<void> wait_for_a_job(vk::config settings) {
         co_await (cluster.execute(next_job, asio::use_awaitable) || patience.async_wait(asio::use_awaitable));
     if (first.index() == 1) std::cout << "there is no job\n";
 
-    // GCC 12 does not compile braces inside a co_await expression: name the command first.
-    const auto forget = cmd::del({"user:3", "user:4"});
-    co_await cluster.execute(forget, asio::use_awaitable);
+    co_await cluster.execute(cmd::del({"user:3", "user:4"}), asio::use_awaitable);
 }
 
 }  // namespace

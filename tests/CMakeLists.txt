@@ -102,8 +102,6 @@ function(valkeyxx_tests kind folder timeout)
   if(kind STREQUAL "unit")
     add_dependencies(valkeyxx_unit_tests ${name})
   endif()
-  # GCC takes a file that is compiled with others for a header, whose local types it would not have as template arguments.
-  target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   target_compile_options(${name} PRIVATE ${VALKEYXX_TEST_OPTIONS})
   if(VALKEYXX_PRECOMPILED_HEADERS)
     target_precompile_headers(${name} REUSE_FROM valkeyxx_all_faces)

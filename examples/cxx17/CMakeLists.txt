@@ -1,5 +1,5 @@
 # A C++17 program in which one file uses valkeyxx, and is compiled as C++20.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(visits LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 17)
 

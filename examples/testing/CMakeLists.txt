@@ -1,5 +1,5 @@
 # A user's project with tests. It needs the installed library and GoogleTest.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wallets LANGUAGES CXX)
 
 find_package(valkeyxx 0.7 REQUIRED COMPONENTS testing)

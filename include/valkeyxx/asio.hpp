@@ -9,9 +9,6 @@
 // fits both. It gets the exception and the value if you pass it to an `asio::deferred` operation. It also does in other
 // calls than execute(), such as next() of a scan, if it has the member type `executor_type` or
 // `cancellation_slot_type`. Otherwise it gets a `result<T>`.
-//
-// With GCC 12, name a braced list, a capturing lambda or a conditional expression before the co_await expression that
-// uses it. GCC 12 rejects the list, and destroys the others twice (docs/async.md).
 #pragma once
 
 #if !defined(__cpp_exceptions)

@@ -93,8 +93,7 @@ class text_list {
 }  // namespace detail
 
 /// A list of texts or numbers as a parameter; a single one is a list as well. Refers to the texts, which have to
-/// outlive the call; commands copy them. (GCC 12 miscompiles braced lists in a `co_await` expression: create the
-/// command first, or pass a container.)
+/// outlive the call; commands copy them.
 class strings {
   public:
     strings(std::initializer_list<std::string_view> list) {

@@ -39,7 +39,7 @@ ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compil
          "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp", "bench/replicas.cpp",
          "tests/compatibility/", "tests/integration/replicas/")
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
-PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
+PLAIN_OPTIONS = ["-std=c++23", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
 BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp",
                     "tests/compile/tested_decision.cpp", "examples/cxx17/", "examples/libuv/", "tests/hosts/")

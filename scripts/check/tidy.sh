@@ -10,7 +10,7 @@ set_up demo test check
 
 # configure NAME OPTION...: the two folders together have all sources that compile on Linux.
 configure() {
-    step "tidy: configure $1" cmake -S . -B "build/tidy/$1" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16 "${@:2}"
+    step "tidy: configure $1" cmake -S . -B "build/tidy/$1" -G Ninja -DCMAKE_CXX_COMPILER=clang++-22 "${@:2}"
 }
 configure linux -DVALKEYXX_BUILD_BENCH=ON
 configure posix -DVALKEYXX_SYSTEM=posix -DVALKEYXX_TLS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF

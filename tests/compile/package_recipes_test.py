@@ -86,7 +86,7 @@ class PackageRecipes(unittest.TestCase):
         built, other = self.work / "built here", self.work / "other"
         shutil.copytree(ROOT / "packaging/vcpkg", built / "packaging/vcpkg")
         (built / "LICENSE").touch()
-        (built / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(small NONE)\n"
+        (built / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 4.4)\nproject(small NONE)\n"
                                               "install(FILES LICENSE DESTINATION lib/cmake/valkeyxx)\n")
         (built / "src").mkdir()
         (built / "src/a.cpp").write_text("old")
@@ -155,7 +155,7 @@ class PackageRecipes(unittest.TestCase):
         user.mkdir()
         (user / "main.cpp").touch()
         (user / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(first LANGUAGES CXX)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(first LANGUAGES CXX)\n"
             + fetch.replace("/path/to/valkeyxx", str(origin))
             + "add_executable(first main.cpp)\ntarget_link_libraries(first PRIVATE valkeyxx::valkeyxx)\n")
         subprocess.run(["cmake", "-G", "Ninja", "-S", user, "-B", user / "build"],

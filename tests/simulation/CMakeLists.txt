@@ -14,7 +14,7 @@ add_library(valkeyxx_client_simulated OBJECT ${client})
 target_include_directories(valkeyxx_client_simulated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${root})
 target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::headers)
 # In the parts of the library. Together with the engine, the calls of client/api that are marked gnu::flatten would
-# inline all of it, and GCC 12 would crash.
+# inline all of it.
 foreach(file IN LISTS client)
   string(REGEX REPLACE ".*/src/(client/[^/]+)/.*" "\\1" folder ${file})
   get_property(part GLOBAL PROPERTY VALKEYXX_PART_OF_${folder})

@@ -96,7 +96,6 @@ struct zstd_codec {
 /// One value that is stored with compression, as an argument, a reply or a member of a structure.
 template <storable T, zstd_options Options = zstd_options{}>
 struct compressed {
-    // No aggregate, which GCC 12 would destroy twice in a co_await expression.
     compressed() = default;
     compressed(T plain) : value(std::move(plain)) {}
 

@@ -7,6 +7,12 @@
 #    include <stopped, since valkeyxx needs C++20>
 #endif
 
+// Older versions accept the headers, but some of them corrupt memory in a co_await expression.
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 16
+#    error "valkeyxx needs GCC 16, Clang 22 or newer: compile this file with such a compiler."
+#    include <stopped, since valkeyxx needs a newer compiler>
+#endif
+
 #include <version>
 
 #ifdef _GLIBCXX_DEBUG

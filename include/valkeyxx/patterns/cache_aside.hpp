@@ -67,7 +67,6 @@ class async_cache_aside {
 
     /// As cache_aside::get(). `load` runs on the client's event loop. It may also return an `asio::awaitable`, or take
     /// a `std::function<void(result<std::optional<T>>)>` and call it later. The call never ends before its own loader.
-    /// With GCC 11 or 12, give a lambda that captures a name before `co_await`: these compilers destroy it twice.
     template <class Load, class Handler>
     auto get(std::string_view key, Load load, Handler&& handler) {
         return detail::start_pattern<std::optional<T>>(

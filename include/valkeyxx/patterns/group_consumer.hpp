@@ -152,7 +152,6 @@ class async_group_consumer {
     /// As group_consumer::run(), on the client's event loop. `work` may also return an `asio::awaitable`, or take a
     /// `std::function<void(result<void>)>` after the job and call it later. The job lives until then, and fails if that
     /// function is destroyed without a call. Asio's cancellation acts as stop().
-    /// With GCC 11 or 12, give a lambda that captures a name before `co_await`: these compilers destroy it twice.
     template <class Work, class Handler>
     auto run(Work work, Handler&& handler) {
         return detail::start_pattern<void>(loop_, running(detail::any_function<void, job>(loop_, std::move(work))),

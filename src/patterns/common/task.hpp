@@ -1,7 +1,4 @@
 // The coroutine type in which the patterns are written, once for all kinds of client.
-//
-// GCC 12 destroys some temporaries of a co_await expression twice, and miscompiles co_await in conditions. So write
-// `auto reply = co_await f(a, b);`, and give lambdas, braced lists and conditional expressions a name first.
 #pragma once
 
 #include <atomic>
@@ -84,11 +81,9 @@ class [[nodiscard]] task {
         return awaiter{frame_}.await_resume();
     }
 
-    // Not the task itself: GCC 11 cannot initialize a variable with co_await of an awaiter that has a name.
     struct awaiter {
         [[nodiscard]] bool await_ready() const noexcept { return false; }
-        // Not inlined: Clang before 18 may keep its locals in the frame, which another thread may have destroyed.
-        [[gnu::noinline]] bool await_suspend(std::coroutine_handle<> waiting) noexcept {
+        bool await_suspend(std::coroutine_handle<> waiting) noexcept {
             frame.resume();
             return frame.promise().next.suspend(waiting);
         }

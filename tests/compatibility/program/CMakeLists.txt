@@ -1,10 +1,11 @@
 # The examples of the last release, built with today's library, and the tests that ran them in that release.
 # check.py brings the sources.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(valkeyxx_compatibility LANGUAGES CXX)
 
 set(RELEASED "" CACHE PATH "The sources of the release")
 set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 find_package(valkeyxx REQUIRED)
 find_package(GTest REQUIRED)

@@ -62,7 +62,7 @@ def build_examples(sources: Path, built: Path) -> Path:
     run("cmake", "--install", built, "--prefix", WORK / "installed")
     # Clang compiles them faster than GCC.
     run("cmake", "-S", HERE, "-B", WORK / "build", "-G", "Ninja", f"-DRELEASED={sources}",
-        f"-DCMAKE_PREFIX_PATH={WORK / 'installed'}", "-DCMAKE_CXX_COMPILER=clang++-16",
+        f"-DCMAKE_PREFIX_PATH={WORK / 'installed'}", "-DCMAKE_CXX_COMPILER=clang++-22",
         f"-DCMAKE_CXX_COMPILER_LAUNCHER={os.environ.get('VALKEYXX_COMPILER_LAUNCHER', '')}",
         "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld")
     run("cmake", "--build", WORK / "build", "-j", os.environ.get("JOBS") or str(os.cpu_count() or 1))

@@ -1,6 +1,6 @@
 # A user's project: with SOURCE or FETCH, the folder of valkeyxx, it builds valkeyxx as part of itself, else it finds an
 # installed one. PROGRAMS are further programs, of a file each.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 if(SOURCE)

@@ -1,5 +1,5 @@
 # A project with strict flags that builds the valkeyxx in SOURCE as a part of itself.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(parent LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 14)

@@ -1,5 +1,4 @@
-// Coroutines that are cancelled while they wait for a client. No co_await expression here holds a capturing lambda, an
-// initializer list or an aggregate temporary: GCC 12 miscompiles those.
+// Coroutines that are cancelled while they wait for a client.
 #include <gtest/gtest.h>
 
 #include <chrono>

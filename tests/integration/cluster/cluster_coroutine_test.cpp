@@ -1,5 +1,4 @@
-// The asynchronous client in coroutines. No co_await expression here holds a capturing lambda, an initializer list or
-// an aggregate temporary: GCC 12 miscompiles those.
+// The asynchronous client in coroutines.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -33,7 +32,7 @@ using namespace commands;
 namespace asio = boost::asio;
 using asio::use_awaitable;
 
-// Clang 16, when it optimizes, keeps the address of a thread-local variable across a suspension: a coroutine that goes
+// Clang, when it optimizes, can keep the address of a thread-local variable across a suspension: a coroutine that goes
 // on in another thread then uses the memory that Asio keeps for the first one.
 #ifdef __clang__
 constexpr int loop_threads = 1;
