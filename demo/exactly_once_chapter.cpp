@@ -49,7 +49,7 @@ std::int64_t number_at(cluster& client, std::string_view key) {
 }
 
 bool is_redis_6(const std::string& node) {
-    return client{node}.execute(raw<std::string>("INFO", "server")).find("redis_version:6.") != std::string::npos;
+    return client{node}.execute(raw<std::string>("INFO", "server")).contains("redis_version:6.");
 }
 
 }  // namespace

@@ -137,11 +137,7 @@ class thread_driver final : public bench_driver {
         std::vector<std::unique_ptr<worker>> workers;
         std::latch all_there{run.plan.clients};
         std::latch begin{1};
-        std::vector<std::thread> threads;  // libc++ has std::jthread only since version 20
-        const auto let_them_work = [&] {
-            begin.count_down();
-            for (std::thread& one : threads) one.join();
-        };
+        std::vector<std::jthread> threads;
         try {
             for (int i = 0; i < run.plan.clients; ++i) {
                 workers.push_back(std::make_unique<worker>(client_, run, i));
@@ -155,10 +151,11 @@ class thread_driver final : public bench_driver {
             ready();
         } catch (...) {  // as when a thread could not be started: the waiting ones must end
             run.schedule.stop(bench_clock::now());
-            let_them_work();
+            begin.count_down();
             throw;
         }
-        let_them_work();
+        begin.count_down();
+        threads.clear();  // waits for them
         bench_tally sum;
         for (const auto& one : workers) sum.add(one->finish());
         return sum;

@@ -32,8 +32,7 @@ std::string read_text(pipe_input& input, std::optional<std::size_t> first_line_l
         is_over = count == 0 || (first_line_limit && base::without_utf8_mark(text).size() > *first_line_limit);
     }
     // Lua ends a line at CR, too, but servers need LF after "#!lua".
-    if (base::without_utf8_mark(text).starts_with("#!") && text.find('\n') == std::string::npos)
-        std::ranges::replace(text, '\r', '\n');
+    if (base::without_utf8_mark(text).starts_with("#!") && !text.contains('\n')) std::ranges::replace(text, '\r', '\n');
     // Each part of joined files may begin with a mark.
     const std::string joint = "\n" + std::string{base::utf8_mark};
     for (auto at = text.find(joint); at != std::string::npos; at = text.find(joint, at))

@@ -91,7 +91,7 @@ std::optional<named_node> first_contact(node_link& link, const time_limit& limit
 }
 
 bool says_no_cluster(const error& why) {
-    return why.text().find("cluster support disabled") != std::string::npos;
+    return why.text().contains("cluster support disabled");
 }
 
 bool info_says_cluster(std::string_view info) {

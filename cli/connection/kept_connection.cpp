@@ -18,7 +18,7 @@ namespace {
 bool may_pass_in_new_session(const error& why) {
     constexpr auto codes =
         std::to_array<std::string_view>({"LOADING", "MASTERDOWN", "NOREPLICAS", "READONLY", "UNBLOCKED"});
-    return why.executed() == executed::no && std::ranges::count(codes, why.server_code()) != 0;
+    return why.executed() == executed::no && std::ranges::contains(codes, why.server_code());
 }
 
 // Those that are no reads of keys, and yet leave the data alone.

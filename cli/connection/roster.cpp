@@ -76,7 +76,7 @@ void roster::check_addresses(const shard_map& known) {
     const auto check = [this](const node_info& node) {
         const auto there = ids_.find(node.address);
         const bool is_another = there != ids_.end() && !node.id.empty() && there->second != node.id;
-        if (is_another || std::ranges::count(addresses_, node.address) != 0) {
+        if (is_another || std::ranges::contains(addresses_, node.address)) {
             wrong_address_ = node.address;
         } else {
             addresses_.push_back(node.address);
@@ -98,7 +98,7 @@ void roster::list_cluster(client& nodes, const time_limit& limit) {
     for (listed_node& member : members_) {
         // The topology has only one ID for an address that two nodes announce, and it may be the wrong one.
         const auto answers = std::ranges::find_if(ids_, [&](const auto& at) { return at.second == member.id; });
-        if (answers != ids_.end() && is_of_group(member) && std::ranges::count(addresses_, answers->first) == 0) {
+        if (answers != ids_.end() && is_of_group(member) && !std::ranges::contains(addresses_, answers->first)) {
             addresses_.push_back(answers->first);
         }
         if (const node_info* used = known->find_by_id(member.id)) member.address = used->address;

@@ -60,7 +60,7 @@ void read_address(std::string_view word, const endpoint& by, listed_node& node) 
     const auto told = parse_endpoint(word.substr(0, word.find('@')));
     if (told && !node.has_flag("noaddr")) node.address = address({.host = told->host, .port = told->port}, by);
     const auto parts = parts_of(word, ",");
-    if (parts.size() > 1 && parts[1].find('=') == std::string_view::npos) node.hostname = parts[1];
+    if (parts.size() > 1 && !parts[1].contains('=')) node.hostname = parts[1];
 }
 
 // Adds the node if it is new. Proxies and old servers report no IDs.

@@ -146,7 +146,7 @@ survey_questions second_questions(const std::string& service) {
 contact state_of(const node_visit& visit) {
     const error* why = main_error(visit);
     if (why == nullptr) return contact::answers;
-    const auto says = [why](std::string_view words) { return why->text().find(words) != std::string::npos; };
+    const auto says = [why](std::string_view words) { return why->text().contains(words); };
     if (says("max number of clients")) return contact::full;
     if (says("BUSY ")) return contact::busy;
     if (says("LOADING ")) return contact::loading;

@@ -175,7 +175,7 @@ class command_runner::state {
         auto& link = links_.at(read_only ? 1 : 0);
         if (link) return *link;
         config settings = servers_.settings();
-        const bool is_sentinel = !settings.service.empty() && std::ranges::count(settings.seeds, address) != 0;
+        const bool is_sentinel = !settings.service.empty() && std::ranges::contains(settings.seeds, address);
         if (is_sentinel) settings = with_sentinel_access(std::move(settings));
         if (read_only) settings.on_connect.push_back({"READONLY"});
         return link.emplace(std::move(settings), address);

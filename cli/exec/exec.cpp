@@ -34,7 +34,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> without_o
 
 void check_words(const std::vector<std::string>& words) {
     if (words.empty()) throw CLI::ValidationError{"a command is missing: exec [OPTIONS] CMD [ARG...]"};
-    if (words[0].find("://") != std::string::npos) throw CLI::ValidationError{"use --url for a URL"};
+    if (words[0].contains("://")) throw CLI::ValidationError{"use --url for a URL"};
     for (const auto& [name, instead] : without_one_reply) {
         if (!same_word(words[0], name)) continue;
         throw CLI::ValidationError{"exec cannot run " + words[0] +
@@ -76,7 +76,7 @@ std::string eval_failure(const error& why, std::span<const std::string_view> com
     constexpr std::string_view splitting = ", or use across_slots to send one command for each";
     if (const auto at = text.find(splitting); at != std::string::npos) text.erase(at, splitting.size());
     const bool has_only_keys = command.size() > 3 && command[2] == std::to_string(command.size() - 3);
-    const bool may_lack_arguments = why == errc::server_error && command[1].find("ARGV") != std::string_view::npos;
+    const bool may_lack_arguments = why == errc::server_error && command[1].contains("ARGV");
     if (has_only_keys && (why == errc::cross_slot || why.server_code() == "CROSSSLOT" || may_lack_arguments))
         text += "; --eval has taken all words as keys: put a comma with spaces before arguments, as in KEY , ARG";
     return text;

@@ -23,7 +23,7 @@ using word_list = std::vector<std::string>;
 
 bool names_server(std::string_view word) {
     constexpr std::array<std::string_view, 5> all{"-h", "-p", "-s", "-u", "--url"};
-    return std::ranges::count(all, word) != 0 || word.starts_with("--url=");
+    return std::ranges::contains(all, word) || word.starts_with("--url=");
 }
 
 bool is_about_server(std::string_view word) {
@@ -50,7 +50,7 @@ const CLI::Option* option_of(const CLI::App* app, const std::string& name) {
 bool needs_value(const CLI::App* app, const std::string& name) {
     const auto* const option = option_of(app, name);
     if (option != nullptr) return option->get_items_expected_min() > 0;
-    return habits::takes_value(name) || (is_about_server(name) && name.find('=') == std::string::npos);
+    return habits::takes_value(name) || (is_about_server(name) && !name.contains('='));
 }
 
 // Whether the library knows a command of this name.

@@ -31,8 +31,7 @@ std::string without_keys(const std::string& error, std::span<const std::string> 
                                        : i + 1 < words.size() ? std::string_view{words[i + 1]}
                                                               : "";
         if (takes_path(option) && detail::is_key_text(value)) return needs_path(option);
-        is_quoted =
-            is_quoted || (detail::is_key_text(word) && error.find(word.substr(0, recognized_by)) != std::string::npos);
+        is_quoted = is_quoted || (detail::is_key_text(word) && error.contains(word.substr(0, recognized_by)));
     }
     if (!is_quoted) return error;
     return "the command line is wrong, and the reason is not shown, since it would quote a key or a certificate; give "

@@ -21,10 +21,9 @@ void remember_urls(std::span<const std::string> words) {
         std::string scheme = word.substr(0, std::min(word.find("://"), word.size()));
         std::transform(scheme.begin(), scheme.end(), scheme.begin(), [](unsigned char c) { return std::tolower(c); });
         // Other URLs without a user are keys and values.
-        const bool ours = scheme.size() < word.size() &&
-                          (scheme.find("valkey") != std::string::npos || scheme.find("redis") != std::string::npos);
+        const bool ours = scheme.size() < word.size() && (scheme.contains("valkey") || scheme.contains("redis"));
         // Also recognises URLs without a scheme, and "host:port,password=...".
-        const bool has_user = word.find('@', 1) != std::string::npos || word.find("password=") != std::string::npos;
+        const bool has_user = word.find('@', 1) != std::string::npos || word.contains("password=");
         if (ours || has_user) urls().push_back(word);
     }
 }

@@ -26,7 +26,7 @@ int number_in(const std::string& text, int least, int most, const std::string& w
 }
 
 endpoint at_host(const std::string& host, const std::string& port) {
-    const bool v6 = host.find(':') != std::string::npos && !host.starts_with('[');
+    const bool v6 = host.contains(':') && !host.starts_with('[');
     const auto read = parse_url("valkey://" + (v6 ? "[" + host + "]" : host));
     if (!read || host.find_first_of("/?#@,") != std::string::npos) {
         throw CLI::ValidationError{"-h: not a host name or address; use -p for a port and -u for a URL"};

@@ -57,7 +57,7 @@ std::string quoted_text(std::string_view data) {
 // Those of Unicode and of Python's splitlines(), and the zero byte, at which xargs and programs in C cut a name.
 bool has_line_end(std::string_view text) {
     using namespace std::string_view_literals;
-    const auto has = [text](std::string_view end) { return text.find(end) != std::string_view::npos; };
+    const auto has = [text](std::string_view end) { return text.contains(end); };
     return text.find_first_of("\n\r\v\f\x1c\x1d\x1e\0"sv) != std::string_view::npos || has("\xc2\x85") ||
            has("\xe2\x80\xa8") || has("\xe2\x80\xa9");
 }
@@ -69,8 +69,7 @@ std::string name_text(std::string_view name) {
 
 std::string shell_word(std::string_view word) {
     const auto is_plain = [](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-               std::string_view{"+-./:_"}.find(c) != std::string_view::npos;
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view{"+-./:_"}.contains(c);
     };
     if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string{word};
     std::string all = "'";

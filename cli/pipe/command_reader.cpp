@@ -157,7 +157,7 @@ command_reader::status command_reader::read_number(char mark, std::size_t limits
                                      (mark == '$' ? " (proto-max-bulk-len of the server)" : ""));
     }
     if (failure != std::errc{} || line_end == std::string_view::npos || last - end != 1 || *end != '\r') {
-        if (text.substr(0, std::min(line_end, longest_number)).find('\0') != std::string_view::npos)
+        if (text.substr(0, std::min(line_end, longest_number)).contains('\0'))
             return wrong(place(at_), std::string{"this line "} + base::has_zero_bytes);
         return wrong(place(at_), std::string{"expected a number and CR LF after '"} + mark + "'");
     }

@@ -23,8 +23,7 @@ struct fault_call {
     [[nodiscard]] std::string primary() const { return servers.primary_of(key()).text(); }
     [[nodiscard]] endpoint node() const {
         const std::string& given = words.at(1);
-        if (auto found = parse_endpoint(given.find(':') == std::string::npos ? "127.0.0.1:" + given : given))
-            return *found;
+        if (auto found = parse_endpoint(given.contains(':') ? given : "127.0.0.1:" + given)) return *found;
         throw std::invalid_argument{words[0] + " needs the port or address of a node, not \"" + given + "\""};
     }
 };

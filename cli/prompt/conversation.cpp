@@ -51,7 +51,7 @@ endpoint address_to_connect(word_span words) {
     std::string text{words.back()};
     if (words.size() == 3) {
         const std::string host{words[1]};
-        text = (host.find(':') == std::string::npos || host.starts_with('[') ? host : "[" + host + "]") + ":" + text;
+        text = (!host.contains(':') || host.starts_with('[') ? host : "[" + host + "]") + ":" + text;
     }
     const auto address = parse_endpoint(text);
     if (words.size() < 2 || words.size() > 3 || !address)

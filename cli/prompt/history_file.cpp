@@ -64,7 +64,7 @@ std::vector<std::string> history_file::load() {
 }
 
 void history_file::add(const std::string& line) {
-    if (fd_ >= 0 && line.find('\n') == std::string::npos) append(line + "\n");
+    if (fd_ >= 0 && !line.contains('\n')) append(line + "\n");
 }
 
 void history_file::append(const std::string& text) {

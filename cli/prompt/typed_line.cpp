@@ -25,8 +25,7 @@ std::string searchable(std::string_view text) {
 
 bool names_secret(const std::string& text) {
     const auto has = [&text](std::initializer_list<std::string_view> parts) {
-        return std::ranges::any_of(parts,
-                                   [&text](std::string_view part) { return text.find(part) != std::string::npos; });
+        return std::ranges::any_of(parts, [&text](std::string_view part) { return text.contains(part); });
     };
     if (has({" auth ", " auth2 ", " setuser ", " module load", " password ", "password="})) return true;
     if (text.find('@', text.find("://")) != std::string::npos) return true;

@@ -35,7 +35,7 @@ bool board::lacks_primary() const {
         bool& has = has_one[one.shard];
         has = has || one.state == condition::unknown || (one.is == role::primary && may_run);
     }
-    if (has_one.empty()) return !rows.empty() && std::ranges::count(rows, condition::unknown, &row::state) == 0;
+    if (has_one.empty()) return !rows.empty() && !std::ranges::contains(rows, condition::unknown, &row::state);
     return std::ranges::any_of(has_one, [](const auto& shard) { return !shard.second; });
 }
 

@@ -6,7 +6,7 @@ namespace valkeyxx {
 
 std::string endpoint::text() const {
     if (is_unix_socket()) return host;
-    const bool bare_v6 = host.find(':') != std::string::npos;
+    const bool bare_v6 = host.contains(':');
     return (bare_v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 

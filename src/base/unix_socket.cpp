@@ -3,7 +3,7 @@
 namespace valkeyxx::base {
 
 std::string problem_of_socket_path(const std::string& path) {
-    if (path.find('\0') != std::string::npos) return "the path of the Unix socket has a zero byte";
+    if (path.contains('\0')) return "the path of the Unix socket has a zero byte";
     if (path.size() <= longest_socket_path) return {};
     return "the path of the Unix socket has " + std::to_string(path.size()) + " bytes, but the limit is " +
            std::to_string(longest_socket_path) + ": " + path;

@@ -10,7 +10,7 @@ namespace {
 std::string with_beginning(std::string_view request, std::string name, std::string_view script) {
     std::size_t at = 0;
     const std::size_t count = resp::read_header(request, at);
-    if (resp::read_word(request, at).find('_') != std::string_view::npos) name += "_RO";
+    if (resp::read_word(request, at).contains('_')) name += "_RO";
     resp::read_word(request, at);
     const std::string_view rest = request.substr(at);
     std::string other(

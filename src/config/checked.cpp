@@ -145,7 +145,7 @@ config checked(config settings, layout servers) {
     }
     if (settings.min_replicas_acknowledging < 0) refuse("config::min_replicas_acknowledging is negative");
     if (settings.once_prefix.empty()) refuse("config::once_prefix is empty");
-    if (settings.once_prefix.find('{') != std::string::npos) {
+    if (settings.once_prefix.contains('{')) {
         refuse("config::once_prefix contains '{', but records need the hash tag that follows it");
     }
     if (settings.max_retries < 0) refuse("config::max_retries is negative");

@@ -19,13 +19,13 @@ bool is_letter(char c) {
 // What may stand in a name without encoding, and the % of what is encoded.
 bool is_plain(char c) {
     constexpr std::string_view marks = "-._~%";
-    return is_digit(c) || is_letter(c) || marks.find(c) != std::string_view::npos;
+    return is_digit(c) || is_letter(c) || marks.contains(c);
 }
 
 // No host name contains these, encoded or not. A zero byte would end the name early.
 bool is_strange(char c) {
     constexpr std::string_view strange = "!$&'()*+;=\x7F";
-    return static_cast<unsigned char>(c) <= ' ' || strange.find(c) != std::string_view::npos;
+    return static_cast<unsigned char>(c) <= ' ' || strange.contains(c);
 }
 
 bool is_byte(std::string_view digits) {

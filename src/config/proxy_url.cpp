@@ -29,7 +29,7 @@ std::string urls::problem_of(const proxy_server& proxy) {
         const bool fits = std::max(proxy.username.size(), proxy.password.size()) <= longest_socks_text;
         return fits ? "" : "the user or password of the SOCKS5 proxy is longer than 255 bytes";
     }
-    const bool ambiguous = proxy.username.find(':') != std::string::npos;
+    const bool ambiguous = proxy.username.contains(':');
     return ambiguous ? "the user of the HTTP proxy has a colon, which Basic authentication does not allow" : "";
 }
 

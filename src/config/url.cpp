@@ -166,7 +166,7 @@ result<std::vector<endpoint>> read_seeds(const urls::url_parts& parts, servers k
 }
 
 result<config> read_url(std::string_view url) {
-    if (url.find('\0') != std::string_view::npos) return urls::bad_url(std::string{"the URL "} + base::has_zero_bytes);
+    if (url.contains('\0')) return urls::bad_url(std::string{"the URL "} + base::has_zero_bytes);
     const auto parts = urls::split(url);
     if (!parts && urls::has_options_among_hosts(url)) return urls::read_hosts(url, default_port).error();
     if (!parts && urls::may_be_socket(url)) return urls::bad_url("a Unix socket is written unix:///run/valkey.sock");
@@ -216,7 +216,7 @@ result<config> parse_url(std::string_view text) {
     const auto cut = urls::cut_password(url);
     const auto remedy = cut ? urls::how_to_write(*cut) : "";
     const auto& why = c.error().text();
-    if (why.find(remedy) != std::string::npos) return c;
+    if (why.contains(remedy)) return c;
     return urls::bad_url(why + "; if it is part of the password, " + remedy);
 }
 

@@ -28,7 +28,7 @@ result<endpoint> read_host(std::string_view text, std::uint16_t usual_port, cons
     if (!in_brackets && std::count(text.begin(), text.end(), ':') > 1) {
         return bad_url(which + " has more than one colon; write an IPv6 address in brackets: [::1]:7000");
     }
-    if (text.find('$') != std::string_view::npos) {
+    if (text.contains('$')) {
         return bad_url(which + " has a $: is it a variable that was not replaced?");
     }
     const auto colon = in_brackets ? text.find(':', std::min(text.find(']'), text.size())) : text.find(':');
@@ -56,7 +56,7 @@ bool has_options_among_hosts(std::string_view text) {
 result<std::vector<endpoint>> read_hosts(std::string_view text, std::uint16_t usual_port) {
     if (has_options_among_hosts(text)) return bad_url(options_among_hosts);
     std::vector<endpoint> all;
-    const bool alone = text.find(',') == std::string_view::npos;
+    const bool alone = !text.contains(',');
     for (bool more = true; more;) {
         const auto comma = text.find(',');
         more = comma != std::string_view::npos;

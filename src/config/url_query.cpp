@@ -29,12 +29,12 @@ std::string_view meant_by(std::string_view name) {
 
 // Whether an option with this name may hold a password. What follows it may be the rest of that password.
 bool may_hold_password(std::string_view text) {
-    return lower(text).find("pass") != std::string::npos || text == "proxy" || text == "on_connect";
+    return lower(text).contains("pass") || text == "proxy" || text == "on_connect";
 }
 
 // "client_name=a;password=b" or "user=a:b"
 bool has_stray_password(std::string_view name, std::string_view value) {
-    return value.find_first_of(name.find("user") == std::string_view::npos ? "=" : "=:") != std::string_view::npos;
+    return value.find_first_of(name.contains("user") ? "=:" : "=") != std::string_view::npos;
 }
 
 // Excludes text such as "password:secret", and characters that would be unsafe in a log.

@@ -50,7 +50,7 @@ std::string_view trimmed(std::string_view text) {
         for (const auto mark : surroundings) remove(mark);
         // Such a mark is left when a shell has dropped the zero bytes of a file.
         for (const auto& mark : base::wide_marks) {
-            if (mark.bytes.find('\0') == std::string_view::npos) remove(mark.bytes);
+            if (!mark.bytes.contains('\0')) remove(mark.bytes);
         }
     }
     return text;
@@ -75,7 +75,7 @@ result<std::string> decoded(std::string_view text, const std::string& where, std
         if (escape) {
             out += static_cast<char>(value_of(text[i + 1]) * 16 + value_of(text[i + 2]));
             i += 2;
-        } else if (c == '%' || is_control(c) || others.find(c) != std::string_view::npos) {
+        } else if (c == '%' || is_control(c) || others.contains(c)) {
             return bad_url("a character in " + where + " is not encoded: " + how_to_write(c));
         } else {
             out += c;

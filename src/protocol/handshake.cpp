@@ -356,7 +356,7 @@ handshake::status handshake::on_reply(reply_view reply) {
         case expect::role:
             // In RESP2, ROLE takes the place of PING. After a fallback, only its second reply counts.
             if (reply.is_error() && refuses_connection(reply.text()) &&
-                std::ranges::count(expected_, expect::role) == 0) {
+                !std::ranges::contains(expected_, expect::role)) {
                 return refused(reply.text());
             }
             if (reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text())) {
@@ -422,7 +422,7 @@ handshake::status handshake::command_refused(const connect_command& command, std
 handshake::status handshake::refused(std::string_view by_server) {
     std::string text = resp::without_arguments(by_server);
     const std::string& secret = settings_.password;
-    if (!secret.empty() && !is_fixed_sentence(by_server) && text.find(secret) != std::string::npos) {
+    if (!secret.empty() && !is_fixed_sentence(by_server) && text.contains(secret)) {
         const std::string_view code = by_server.substr(0, by_server.find(' '));
         text = code.find(secret) == code.npos ? std::string{code} + " (the rest" : "(the server's answer";
         text += " is not shown, since the password is in it)";

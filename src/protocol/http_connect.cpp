@@ -86,9 +86,7 @@ void http_connect::headers_read(std::string_view all) {
 }
 
 std::string http_connect::without_secrets(std::string_view line) const {
-    const auto contains = [line](const std::string& secret) {
-        return !secret.empty() && line.find(secret) != std::string_view::npos;
-    };
+    const auto contains = [line](const std::string& secret) { return !secret.empty() && line.contains(secret); };
     constexpr std::size_t status = std::string_view{"HTTP/1.1 407"}.size();
     std::string shown{line.substr(0, contains(password_) || contains(token_) ? status : longest_quote)};
     std::replace_if(

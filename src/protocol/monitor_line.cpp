@@ -41,7 +41,7 @@ std::optional<char> take_unprintable(std::string_view& text) noexcept {
     }
     if (text.size() < 4 || text[1] != 'x' || hex_value(text[2]) < 0 || hex_value(text[3]) < 0) return std::nullopt;
     const auto byte = static_cast<char>(hex_value(text[2]) * 16 + hex_value(text[3]));
-    if ((byte >= ' ' && byte <= '~') || with_letter.find(byte) != std::string_view::npos) return std::nullopt;
+    if ((byte >= ' ' && byte <= '~') || with_letter.contains(byte)) return std::nullopt;
     text.remove_prefix(4);
     return byte;
 }

@@ -8,7 +8,6 @@
 #include <system_error>
 
 #include "base/same_word.hpp"
-#include "resp/decimal_fraction.hpp"
 
 namespace valkeyxx::resp {
 
@@ -77,14 +76,8 @@ std::optional<double> parse_real(std::string_view text) noexcept {
     if (text.empty()) return std::nullopt;
     double number = 0;
     if (is_digit(text.front()) || text.front() == '.') {
-#if defined(__cpp_lib_to_chars)
         const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
         if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-#else
-        const auto read = parse_decimal_fraction(text);
-        if (!read) return std::nullopt;
-        number = *read;
-#endif
     } else if (same_word(text, "inf")) {
         number = std::numeric_limits<double>::infinity();
     } else if (same_word(text, "nan")) {

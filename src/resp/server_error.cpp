@@ -114,7 +114,7 @@ std::string without_arguments(std::string_view error_text) {
     // Removes the list of arguments, which may be empty.
     std::string text{error_text.substr(0, error_text.find(", with args beginning with:"sv))};
     for (const repetition& r : repetitions) cut(text, r);
-    if (text.find("Error compiling"sv) != std::string::npos) cut(text, code);
+    if (text.contains("Error compiling"sv)) cut(text, code);
     return text;
 }
 

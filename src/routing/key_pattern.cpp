@@ -39,7 +39,7 @@ bool may_match_notifications(std::string_view glob) noexcept {
 }
 
 bool asks_for_notifications(std::string_view glob) noexcept {
-    const auto has = [glob](std::string_view part) { return glob.find(part) != std::string_view::npos; };
+    const auto has = [glob](std::string_view part) { return glob.contains(part); };
     return may_match_notifications(glob) && (has("__") || has("keyspace") || has("keyevent"));
 }
 

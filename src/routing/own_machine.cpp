@@ -53,8 +53,8 @@ using ipv6_groups = std::array<std::uint16_t, 8>;
 std::optional<std::size_t> read_groups(std::string_view text, ipv6_groups& into) noexcept {
     std::size_t count = 0;
     while (!text.empty()) {
-        const bool last = text.find(':') == std::string_view::npos;
-        if (last && text.find('.') != std::string_view::npos) {
+        const bool last = !text.contains(':');
+        if (last && text.contains('.')) {
             const auto low = ipv4(text);
             if (!low || count > 6) return std::nullopt;
             into[count++] = static_cast<std::uint16_t>(*low >> 16U);

@@ -39,7 +39,7 @@ auto cluster_identity::relation_to(const cluster_identity& other) const noexcept
     if (shared == 0) return relation::other;
     if (shared > 1 || ids_.size() == 1) return relation::same;
     // A new member lists a primary of the client's cluster, and knows no other one yet, except perhaps itself.
-    const auto is_known_primary = [&](const std::string& id) { return std::ranges::count(primaries_, id) != 0; };
+    const auto is_known_primary = [&](const std::string& id) { return std::ranges::contains(primaries_, id); };
     const auto is_plausible = [&](const std::string& id) { return id == other.teller_ || has(id); };
     const bool is_new_member = !other.teller_.empty() && !std::ranges::binary_search(ids_, other.teller_);
     if (is_new_member && std::ranges::any_of(other.ids_, is_known_primary) &&
@@ -76,7 +76,7 @@ void id_expiry::note_size(const shard_map& map) noexcept {
 
 void id_expiry::refresh_failed(const error& why, time_point asked, time_point now) noexcept {
     constexpr std::chrono::seconds longest_refresh{10};
-    if (!why.server_code().empty() || why.text().find(of_other_cluster) == std::string::npos) return;
+    if (!why.server_code().empty() || !why.text().contains(of_other_cluster)) return;
     renew(std::min(now, asked + longest_refresh));
 }
 

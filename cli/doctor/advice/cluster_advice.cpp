@@ -80,7 +80,7 @@ void assign_spare_nodes(const layout& plan, diagnosis& found) {
     if (missing == found.findings().end()) return;
     for (const shard& one : plan.shards) {
         const auto names_it = [&one](const evidence& fact) {
-            return std::ranges::count(fact.nodes, one.primary.name()) != 0;
+            return std::ranges::contains(fact.nodes, one.primary.name());
         };
         if (spare.empty() || std::ranges::none_of(missing->second.facts, names_it) ||
             line_of(*spare.back(), one.primary.id) == nullptr)

@@ -84,13 +84,13 @@ void promote_in_cluster(const member& newest, const shard& one, const layout& pl
 // nullptr if none would promote this replica.
 const examined_node* sentinel_that_promotes(const member& newest, const shard& one, const layout& plan) {
     if (!newest.node->is_replica() ||
-        std::ranges::count(newest.node->refused_to_sentinels, std::string{}, &refused_command::user) != 0 ||
+        std::ranges::contains(newest.node->refused_to_sentinels, std::string{}, &refused_command::user) ||
         is_too_old_for_sentinels(newest, plan))
         return nullptr;
     for (const member& sentinel : plan.sentinels) {
         const listed_node* named = named_primary(*sentinel.node);
         if (named != nullptr && named->address == one.primary.address &&
-            std::ranges::count(newest.linked_from.names, sentinel.name()) != 0)
+            std::ranges::contains(newest.linked_from.names, sentinel.name()))
             return sentinel.node;
     }
     return nullptr;
@@ -129,7 +129,7 @@ void promote_by_hand(const member& newest, const shard& one, const layout& plan,
 }
 
 bool is_failing_over(const member& sentinel) {
-    return sentinel.node->watched.primary.text("flags").find("failover_in_progress") != std::string::npos;
+    return sentinel.node->watched.primary.text("flags").contains("failover_in_progress");
 }
 
 void force_failover(const examined_node& sentinel, const layout& plan, diagnosis& found) {

@@ -11,7 +11,7 @@ namespace valkeyxx::cli::doctor {
 namespace {
 
 bool sentinel_lists(const member& sentinel, const member& who) {
-    return std::ranges::count(sentinel.node->view, who.address, &listed_node::address) != 0;
+    return std::ranges::contains(sentinel.node->view, who.address, &listed_node::address);
 }
 
 // After a reset, a sentinel learns of replicas and other sentinels only through the primary.

@@ -31,10 +31,8 @@ void report_state(const examined_node& node, severity level, const std::string& 
             break;
         case contact::busy:
             report(finding_kind::script_busy, "answers BUSY");
-            found.add_step(
-                finding_kind::script_busy,
-                step_at(node,
-                        {node.problem.find("FUNCTION KILL") == std::string::npos ? "SCRIPT" : "FUNCTION", "KILL"}));
+            found.add_step(finding_kind::script_busy,
+                           step_at(node, {node.problem.contains("FUNCTION KILL") ? "FUNCTION" : "SCRIPT", "KILL"}));
             break;
         case contact::loading:
             report(finding_kind::loading,

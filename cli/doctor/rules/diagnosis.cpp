@@ -8,7 +8,7 @@ void merge_fact(std::vector<evidence>& facts, severity level, const std::string&
     auto at = std::ranges::find_if(
         facts, [&](const evidence& e) { return e.level < level || (e.level == level && e.text == text); });
     if (at == facts.end() || at->level != level) at = facts.insert(at, {.text = text, .level = level});
-    if (!node.empty() && std::ranges::count(at->nodes, node) == 0) at->nodes.push_back(node);
+    if (!node.empty() && !std::ranges::contains(at->nodes, node)) at->nodes.push_back(node);
 }
 
 void diagnosis::add(finding_kind what, severity level, const std::string& node, const std::string& fact) {
@@ -19,13 +19,13 @@ void diagnosis::add(finding_kind what, severity level, const std::string& node, 
 
 void diagnosis::advise(finding_kind what, const std::string& sentences) {
     const auto found = findings_.find(what);
-    if (found != findings_.end() && std::ranges::count(found->second.advice, sentences) == 0)
+    if (found != findings_.end() && !std::ranges::contains(found->second.advice, sentences))
         found->second.advice.push_back(sentences);
 }
 
 void diagnosis::add_step(finding_kind what, const std::string& line) {
     const auto found = findings_.find(what);
-    if (found != findings_.end() && std::ranges::count(found->second.steps, line) == 0)
+    if (found != findings_.end() && !std::ranges::contains(found->second.steps, line))
         found->second.steps.push_back(line);
 }
 

@@ -61,7 +61,7 @@ constexpr auto compared_settings = std::to_array<std::string_view>({"active",
                                                                     "zset-max-"});
 
 bool is_compared(std::string_view name, deployment_kind kind) {
-    if (name.find('.') != std::string_view::npos) return false;  // of a module
+    if (name.contains('.')) return false;  // of a module
     // Where roles never change, it is usual that only some nodes save.
     if (kind == deployment_kind::single_server && (name == "save" || name.starts_with("append"))) return false;
     return std::ranges::any_of(compared_settings, [name](auto start) { return name.starts_with(start); });
@@ -96,7 +96,7 @@ std::string extra_rules(const std::string& rules, const std::string& others) {
     const auto known = parts_of(others, " ");
     std::vector<std::string> extra;
     for (const auto rule : parts_of(rules, " ")) {
-        if (std::ranges::count(known, rule) == 0) extra.emplace_back(rule);
+        if (!std::ranges::contains(known, rule)) extra.emplace_back(rule);
     }
     return some_of(extra);
 }

@@ -97,7 +97,7 @@ std::map<std::string, described_member> cluster_members(const examination& exam,
         who.id = id;
         who.never_promoted = one.line->has_flag("nofailover");
         const bool may_be_it = who.at_address != nullptr && who.at_address->id.empty() &&
-                               std::ranges::count(plan.strangers, who.at_address) == 0;
+                               !std::ranges::contains(plan.strangers, who.at_address);
         if (who.node == nullptr && may_be_it) who.node = who.at_address;
     }
     return all;

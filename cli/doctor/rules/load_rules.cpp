@@ -25,7 +25,7 @@ constexpr double own_commands = 8;  // at most, between the two INFOs
 bool is_routine(std::string_view command) {
     constexpr auto routine = std::to_array<std::string_view>({"acl", "auth", "client", "cluster", "command", "config",
                                                               "hello", "info", "ping", "psync", "replconf", "slowlog"});
-    return std::ranges::count(routine, command) > 0;
+    return std::ranges::contains(routine, command);
 }
 
 // The new name of a renamed command is a secret. The statistics have only the original names.

@@ -9,7 +9,7 @@ namespace valkeyxx::cli::doctor {
 namespace {
 
 void add_once(std::vector<std::string>& all, const std::string& text) {
-    if (std::ranges::count(all, text) == 0) all.push_back(text);
+    if (!std::ranges::contains(all, text)) all.push_back(text);
 }
 
 std::string why_not_examined(const member* who) {

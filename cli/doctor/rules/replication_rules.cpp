@@ -125,8 +125,7 @@ std::set<double> buffer_limits(const examined_node& primary) {
     const std::string setting = primary.settings.text("client-output-buffer-limit");
     const auto words = parts_of(setting, " ");  // for each class: its name, hard limit, soft limit, seconds
     if (words.size() < 8) return {};
-    std::set<double> limits{parse_decimal(std::string{words[5]}).value_or(0),
-                            parse_decimal(std::string{words[6]}).value_or(0)};
+    std::set<double> limits{parse_decimal(words[5]).value_or(0), parse_decimal(words[6]).value_or(0)};
     limits.erase(0);
     return limits;
 }

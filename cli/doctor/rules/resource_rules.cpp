@@ -91,7 +91,7 @@ void check_clients(const examined_node& node, diagnosis& found) {
     }
     for (const connected_client& client : node.clients) {
         const auto& flags = client.flags;
-        if (flags.find('O') != std::string::npos) {
+        if (flags.contains('O')) {
             found.add(finding_kind::monitor_running, severity::warning, node.name(), client_phrase(client));
             found.add_step(finding_kind::monitor_running, step_at(node, {"CLIENT", "KILL", "ID", client.id}));
         }

@@ -25,7 +25,7 @@ std::vector<question> commands_of(const promise& made) {
 std::string rule_for_records(const promise& made) {
     std::string rule = "~";
     for (const char c : made.once_prefix) {
-        if (std::string_view{"*?[\\"}.find(c) != std::string_view::npos) rule += '\\';
+        if (std::string_view{"*?[\\"}.contains(c)) rule += '\\';
         rule += c;
     }
     return rule + "*";
@@ -54,7 +54,7 @@ writer_rights read_rights(const promise& made, std::span<const result<value>> re
         const std::string text{replies[i] ? replies[i]->text() : replies[i].error().text()};
         if (replies[i]) {
             if (text == "OK") continue;
-            const bool is_about_key = text.find("permissions to access") != std::string::npos;
+            const bool is_about_key = text.contains("permissions to access");
             rights.missing.insert(is_about_key ? rule_for_records(made) : "+" + name);
         } else if (text.starts_with("ERR User ")) {
             rights.lacks_user = true;

@@ -97,7 +97,7 @@ class sentinel_group final : public server_group {
         for (const proxied_node& one : sentinels()) {
             if (!one.is_up()) continue;
             const std::string facts = one.server->admin()({"SENTINEL", "MASTER", service_.name()});
-            if (facts.find("failover_in_progress") != std::string::npos) return true;
+            if (facts.contains("failover_in_progress")) return true;
         }
         return false;
     }

@@ -68,7 +68,7 @@ std::string command_text(const command_words& words) {
     for (std::size_t i = 0; i < std::min(words.size(), most_shown_words); ++i) {
         const std::string shown = to_line(std::string_view{words[i]}.substr(0, most_shown_bytes));
         if (i > 0) line += ' ';
-        line += shown.empty() || shown.find(' ') != std::string::npos ? '"' + shown + '"' : shown;
+        line += shown.empty() || shown.contains(' ') ? '"' + shown + '"' : shown;
         if (words[i].size() > most_shown_bytes) line += "...(" + std::to_string(words[i].size()) + " bytes)";
     }
     if (words.size() > most_shown_words) line += " ...(" + std::to_string(words.size()) + " words)";

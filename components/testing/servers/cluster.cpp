@@ -29,7 +29,7 @@ std::string state_of_a_replica() {
 }
 
 bool is_state_ok(admin& node) {
-    return node({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos;
+    return node({"CLUSTER", "INFO"}).contains("cluster_state:ok");
 }
 
 std::uint16_t default_bus_port(std::uint16_t port) {
@@ -159,7 +159,7 @@ void valkey_cluster::assign_slots() {
         const auto epoch = std::to_string(i + 1);
         if (i < shards()) {
             poll_until("a replica of nobody to be ready", [&] {
-                return is_state_ok(admin) || admin({"CLUSTER", "NODES"}).find("fail") != std::string::npos;
+                return is_state_ok(admin) || admin({"CLUSTER", "NODES"}).contains("fail");
             });
             if (!is_state_ok(admin)) {  // since Valkey 9 who has no address counts as failed: a plain start is quicker
                 one.server.kill9();
@@ -240,7 +240,7 @@ bool valkey_cluster::is_ready(cluster_node& one, const std::string& ownership) {
     if (is_7_or_newer(options_.program)) {
         // Before it knows which shard each replica is part of, it would not start again from the file it writes.
         if (admin.call({"CLUSTER", "SHARDS"}).items.size() != static_cast<std::size_t>(shards())) return false;
-        if (admin({"CLUSTER", "SHARDS"}).find("loading") != std::string::npos) return false;
+        if (admin({"CLUSTER", "SHARDS"}).contains("loading")) return false;
     }
     return view.myself().is_primary() || one.server.replication().is_linked;
 }

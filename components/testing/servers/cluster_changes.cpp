@@ -24,7 +24,7 @@ admin_reply when_accepted(admin& node, const admin::request& command) {
         [&] {
             reply = node.call(command);
             return !reply.is_error() || std::none_of(passing.begin(), passing.end(), [&](std::string_view code) {
-                return reply.text.find(code) != std::string::npos;  // MIGRATE quotes the other node's error
+                return reply.text.contains(code);  // MIGRATE quotes the other node's error
             });
         },
         std::chrono::seconds{30});

@@ -256,7 +256,7 @@ void sentinel_set::failover() {
             if (&primary() != &old) return true;
             if (std::chrono::steady_clock::now() < again) return false;
             const auto reply = sentinel(0).admin().call({"SENTINEL", "FAILOVER", name()});
-            const bool too_early = reply.text.find("NOGOODSLAVE") != std::string::npos;
+            const bool too_early = reply.text.contains("NOGOODSLAVE");
             again = std::chrono::steady_clock::now() + std::chrono::milliseconds{too_early ? 500 : 15'000};
             if (reply.is_error()) throw admin_error{reply.text};
             return false;

@@ -132,14 +132,14 @@ replication_state valkey_server::replication() const {
         const auto at = info.find('\n' + name + ':');
         return at == std::string::npos ? 0 : std::stoll(info.substr(at + name.size() + 2));
     };
-    return {.is_primary = info.find("role:master") != std::string::npos,
-            .is_linked = info.find("master_link_status:up") != std::string::npos,
+    return {.is_primary = info.contains("role:master"),
+            .is_linked = info.contains("master_link_status:up"),
             .primary_port = static_cast<int>(number("master_port")),
             .offset = number("master_repl_offset")};
 }
 
 std::string valkey_server::address() const {
-    const std::string host = host_.find(':') == std::string::npos ? host_ : "[" + host_ + "]";
+    const std::string host = host_.contains(':') ? "[" + host_ + "]" : host_;
     return host + ":" + std::to_string(port());
 }
 

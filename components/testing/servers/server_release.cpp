@@ -29,7 +29,7 @@ server_release ask_for_version(const std::string& path) {
     std::ifstream out{folder.file("out")};
     const std::string said{std::istreambuf_iterator<char>{out}, {}};
 
-    server_release release{.is_redis = said.find("Redis server") != std::string::npos, .number = {}, .text = {}};
+    server_release release{.is_redis = said.contains("Redis server"), .number = {}, .text = {}};
     const auto at = said.find(" v=");
     std::istringstream digits{at == std::string::npos ? std::string{} : said.substr(at + 3)};
     char dot = 0;

@@ -62,7 +62,7 @@ void unique_fd::reset() {
 }
 
 std::string address_text(const std::string& host, std::uint16_t port) {
-    const bool is_v6 = host.find(':') != std::string::npos;
+    const bool is_v6 = host.contains(':');
     return (is_v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 

@@ -165,7 +165,7 @@ void cluster_updater::ask_next(io::time_point now) {
     ++open_;
     const auto limit = std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question);
     const auto p = std::make_shared<probe>(probe{.node = last_asked_, .refresh = refresh_});
-    if (std::ranges::count(asked_, p->node) == 0) asked_.push_back(p->node);
+    if (!std::ranges::contains(asked_, p->node)) asked_.push_back(p->node);
     engine_.timers().add(*this, now + topology::question_pace::between_looks);
     // Both queries use one connection, so the facts are known when the slots arrive. If the user has no right to
     // CLUSTER INFO, the slots suffice.

@@ -73,7 +73,7 @@ void copied_command::ask_sentinels() {
 void copied_command::make_copies() {
     for (const routing::node_id replica : engine_.router().replicas()) {
         const bool has_it =
-            replica == at_primary_.answered_by() || std::ranges::count(copies_, replica, &copy::replica) != 0;
+            replica == at_primary_.answered_by() || std::ranges::contains(copies_, replica, &copy::replica);
         if (has_it) continue;
         copy& added = copies_.emplace_back(*this, replica);
         open_.hold();

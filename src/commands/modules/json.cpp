@@ -18,7 +18,7 @@ namespace {
 std::string_view checked_path(std::string_view path) {
     if (!path.starts_with('$')) detail::refuse("a JSON path must begin with $, as in $.name");
     // valkey-json would ignore the rest, and so change a parent of what was meant.
-    if (path.find('\0') != std::string_view::npos) detail::refuse("a JSON path must not contain a zero byte");
+    if (path.contains('\0')) detail::refuse("a JSON path must not contain a zero byte");
     return path;
 }
 

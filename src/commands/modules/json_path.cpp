@@ -44,8 +44,7 @@ json_step step_in_brackets(std::string_view text) noexcept {
     if (text.starts_with('?')) return {.is = step_kind::filter};
     if (!text.starts_with('"') && !text.starts_with('\''))
         return {.is = step_kind::element, .index = resp::parse_integer(text)};
-    const bool is_plain_name =
-        text.find(text.front(), 1) == text.size() - 1 && text.find('\\') == std::string_view::npos;
+    const bool is_plain_name = text.find(text.front(), 1) == text.size() - 1 && !text.contains('\\');
     if (!is_plain_name) return {.is = step_kind::member};
     return {.is = step_kind::member, .name = text.substr(1, text.size() - 2)};
 }

@@ -31,7 +31,7 @@ std::string filter_literal(const argument& given) {
         }
         return detail::plain_decimal(number);
     }
-    const char quote = text.find('"') == std::string::npos ? '"' : '\'';
+    const char quote = text.contains('"') ? '\'' : '"';
     if (text.find_first_of(std::string{quote, '\\', '\0'}) != std::string::npos) {
         detail::refuse("a text in a vector filter must not have a backslash, a zero byte, or both \" and '");
     }

@@ -36,7 +36,7 @@ void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     open_ = terms.latest;
     protocol_ = terms.protocol;
     const bool only_looks = terms.is_overtaken || expired_ || may_have_expired(terms.latest) ||
-                            std::ranges::count(answered_, std::pair{terms.node, terms.history}) != 0;
+                            std::ranges::contains(answered_, std::pair{terms.node, terms.history});
     request_.set_terms(terms.latest, may_miss_its_server(terms.peer) ? 1 : only_looks ? 0 : terms.protocol);
 }
 
@@ -58,7 +58,7 @@ std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {
 bool once_dialogue::refused(std::string_view error) {
     open_.reset();
     if (const auto now = read_clock_error(error)) expired_ = expired_ || may_have_expired(*now);
-    const bool denies_key = first_word(error) == "NOPERM" && error.find(" key") != std::string_view::npos;
+    const bool denies_key = first_word(error) == "NOPERM" && error.contains(" key");
     if (!denies_key || !passes_keys_ || is_script(form())) return false;
     passes_keys_ = false;
     return true;
@@ -66,7 +66,7 @@ bool once_dialogue::refused(std::string_view error) {
 
 void once_dialogue::answered(routing::node_id node, std::size_t history) {
     may_have_run();
-    if (std::ranges::count(answered_, std::pair{node, history}) == 0) answered_.emplace_back(node, history);
+    if (!std::ranges::contains(answered_, std::pair{node, history})) answered_.emplace_back(node, history);
 }
 
 }  // namespace valkeyxx::features

@@ -385,8 +385,7 @@ std::string_view the_trimming_script() noexcept {
 
 bool is_refusal_of_script(std::string_view error) noexcept {
     return error.starts_with("ONCE") || error.starts_with("NOPERM ") ||
-           error.starts_with("ERR ACL failure in script") ||
-           error.find("The user executing the script") != std::string_view::npos;
+           error.starts_with("ERR ACL failure in script") || error.contains("The user executing the script");
 }
 
 bool is_without_scripts(std::string_view error) noexcept {

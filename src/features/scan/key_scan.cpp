@@ -48,9 +48,8 @@ bool passes(const error& why) {
 
 // Whether the server does not know CLUSTERSCAN, or the user may not run it.
 bool has_no_clusterscan(const error& why) {
-    return why == errc::server_error &&
-           (why.server_code() == "NOPERM" || why.text().find("unknown command") != std::string::npos ||
-            why.text().find("Invalid cursor") != std::string::npos);
+    return why == errc::server_error && (why.server_code() == "NOPERM" || why.text().contains("unknown command") ||
+                                         why.text().contains("Invalid cursor"));
 }
 
 }  // namespace

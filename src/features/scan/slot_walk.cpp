@@ -14,7 +14,7 @@ namespace {
 std::optional<std::uint16_t> slot_of(std::string_view cursor, bool tagged) {
     if (cursor == "0") return slot_count;
     if (tagged) {
-        if (cursor.find('{') == std::string_view::npos) return std::nullopt;
+        if (!cursor.contains('{')) return std::nullopt;
         return key_slot(cursor);
     }
     std::uint64_t n = 0;
@@ -71,7 +71,7 @@ std::string slot_walk::cursor() const {
 }
 
 bool slot_walk::fits(const std::string& text) const noexcept {
-    return text.empty() || (text.find('{') != std::string::npos) == (order() == scan_order::tagged);
+    return text.empty() || (text.contains('{')) == (order() == scan_order::tagged);
 }
 
 slot_walk::verdict slot_walk::looked(const node_snapshot& look, const routing::slot_set& wanted, const shard_map& map) {
@@ -137,7 +137,7 @@ slot_walk::verdict slot_walk::judge(const node_snapshot& look, const routing::sl
     v.in_vain = !state_.passed.empty() || !state_.now.empty();
     limit_ = std::max(limit_ / 4, 1);
     // A cursor of CLUSTERSCAN contains the process for which it is valid. Other processes start the slot again.
-    if (!same_process && state_.sure.text.find('{') == std::string::npos) state_.sure = {};
+    if (!same_process && !state_.sure.text.contains('{')) state_.sure = {};
     state_.sure.slots &= stable;
     state_.now = state_.sure;
     return v;

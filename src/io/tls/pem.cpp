@@ -11,7 +11,7 @@ std::string why_not_first_line(std::string_view text, std::size_t begin) {
     const std::string_view before = text.substr(line_start, begin - line_start);
     if (before.ends_with('"') || before.ends_with('\'')) return "it is in quotes; leave them out";
     const std::string_view line = text.substr(begin, text.find('\n', begin) - begin);
-    if (line.find("-----END ") != std::string_view::npos)
+    if (line.contains("-----END "))
         return "it is all on one line; it needs its line ends, which a shell keeps only for a variable in quotes";
     if (before.empty()) return {};
     return before.find_first_not_of(" \t") == std::string_view::npos
@@ -42,8 +42,7 @@ std::string why_not_pem(std::string_view text, std::string_view wanted) {
 }
 
 bool is_encrypted(std::string_view text) {
-    return text.find("-----BEGIN ENCRYPTED ") != std::string_view::npos ||
-           text.find("Proc-Type: 4,ENCRYPTED") != std::string_view::npos;
+    return text.contains("-----BEGIN ENCRYPTED ") || text.contains("Proc-Type: 4,ENCRYPTED");
 }
 
 }  // namespace valkeyxx::io

@@ -21,7 +21,7 @@ bool is_temporary_refusal(const error& why) {
         {"non local key", "during rehashing of slot", "slot being trimmed", "while the cluster is down",
          "max number of clients", "WAIT cannot be used with replica"});
     return std::ranges::find(codes, why.server_code()) != codes.end() ||
-           std::ranges::any_of(phrases, [&](auto phrase) { return why.text().find(phrase) != std::string::npos; });
+           std::ranges::any_of(phrases, [&](auto phrase) { return why.text().contains(phrase); });
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ bool is_outage(const error& why) {
 }
 
 bool is_too_large(const error& why) {
-    return why == errc::protocol_error && why.text().find("above the client's limits") != std::string::npos;
+    return why == errc::protocol_error && why.text().contains("above the client's limits");
 }
 
 error closed_error() {

@@ -14,7 +14,7 @@ namespace valkeyxx::patterns {
 std::string key_beside(std::string_view key, std::string_view suffix) {
     const std::string name{key};
     if (hash_tag(key).size() != key.size()) return (name + ':').append(suffix);
-    const bool can_be_tag = !key.empty() && key.find('}') == std::string_view::npos;
+    const bool can_be_tag = !key.empty() && !key.contains('}');
     return ('{' + (can_be_tag ? name : routing::slot_tag(key_slot(key))) + "}:").append(suffix) + ':' + name;
 }
 

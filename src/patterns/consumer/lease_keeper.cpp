@@ -65,7 +65,7 @@ task<result<void>> lease_keeper::acknowledge() {
     const auto others = co_await state_.tasks->send(request, state_.out_of_time);
     if (!others) co_return others.error();
     jobs_.use([&](job_ledger& ledger) {
-        for (const auto& one : done) one->is_known_by_id = std::ranges::count(*others, one->entry.id) == 0;
+        for (const auto& one : done) one->is_known_by_id = !std::ranges::contains(*others, one->entry.id);
         std::erase_if(done, [](const auto& one) { return !one->is_known_by_id; });
         ledger.forget(done);
     });

@@ -4,7 +4,7 @@ namespace valkeyxx::routing {
 
 refusal_scope scope_of(rejection kind, std::string_view text) noexcept {
     // The error of EXEC has the reason behind a prefix.
-    const auto says = [text](std::string_view words) { return text.find(words) != std::string_view::npos; };
+    const auto says = [text](std::string_view words) { return text.contains(words); };
     switch (kind) {
         case rejection::cluster_down:
             if (says("slot not served")) return refusal_scope::slot;

@@ -76,7 +76,7 @@ constexpr auto in_redis = std::to_array<also_in_redis>({
 });
 
 bool has_text(std::string_view text, std::string_view part) noexcept {
-    return text.find(part) != std::string_view::npos;
+    return text.contains(part);
 }
 
 // The entry of the list that is this word, in any case; empty if there is none.

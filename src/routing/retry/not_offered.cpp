@@ -8,7 +8,7 @@ namespace valkeyxx::routing {
 bool is_not_offered(const error& why, std::string_view command) {
     if (!(why == errc::server_error)) return false;
     const std::string& text = why.text();
-    if (why.server_code() != "NOPERM" && text.find("unknown command") == std::string::npos) return false;
+    if (why.server_code() != "NOPERM" && !text.contains("unknown command")) return false;
     const auto same = [](char a, char b) { return (a | 0x20) == (b | 0x20); };
     return std::search(text.begin(), text.end(), command.begin(), command.end(), same) != text.end() || command.empty();
 }
@@ -18,11 +18,11 @@ bool is_syntax_error(const error& why) noexcept {
 }
 
 bool runs_no_scripts(const error& why) {
-    return is_not_offered(why) || why.text().find("Could not find scripting engine") != std::string::npos;
+    return is_not_offered(why) || why.text().contains("Could not find scripting engine");
 }
 
 bool is_no_cluster(const error& why) {
-    return why.text().find("cluster support disabled") != std::string::npos;
+    return why.text().contains("cluster support disabled");
 }
 
 }  // namespace valkeyxx::routing

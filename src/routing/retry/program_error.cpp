@@ -57,7 +57,7 @@ bool lacks_eval_ro(std::string_view error) noexcept {
 rejection condition_before(const listed_command& command, std::string_view error) noexcept {
     if (command.has(command_flags::hash_script)) return read_condition(error);  // only its first write can be refused
     const bool by_server =
-        (error.starts_with("BUSY "sv) && error.find(" is busy running a "sv) != std::string_view::npos) ||
+        (error.starts_with("BUSY "sv) && error.contains(" is busy running a "sv)) ||
         (command.has(command_flags::denyoom) && error.starts_with("OOM command not allowed when used memory"sv)) ||
         (command.has(command_flags::write) && error.starts_with("MISCONF "sv));
     return by_server ? read_condition(error) : rejection::none;

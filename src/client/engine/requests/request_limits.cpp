@@ -152,7 +152,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
     r.move_to(for_shards_);
     r.waited.reason = wait_reason::room;
     c.limit().enqueue(r);
-    if (c.limit().waiting().size() == 1 && std::ranges::count(full_, &c) == 0) full_.push_back(&c);
+    if (c.limit().waiting().size() == 1 && !std::ranges::contains(full_, &c)) full_.push_back(&c);
 }
 
 bool request_limits::waits_behind_others(request& r) {
