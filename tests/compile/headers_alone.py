@@ -46,7 +46,7 @@ def check(root: pathlib.Path, compiler: list[str]) -> dict[str, str]:
             seen[header] = includes[header].union(*(seen[below] for below in includes[header]))
             target = pathlib.Path(folder) / f"{len(seen)}.pch"
             best = max(sorted(seen[header] & precompiled.keys()), key=lambda below: len(seen[below]), default=None)
-            # Clang 16 crashes on some precompiled headers. Only a failure without them counts.
+            # Clang can crash on precompiled headers. Only a failure without them counts.
             if not best or compile_alone(header, ["-include-pch", str(precompiled[best])], target, compiler):
                 if said := compile_alone(header, [], target, compiler):
                     wrong[header] = said
