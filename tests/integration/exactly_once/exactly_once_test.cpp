@@ -1,6 +1,7 @@
 // Commands that take effect exactly once, though their replies are lost.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -341,21 +342,13 @@ TEST_F(exactly_once, reads_that_the_server_answers_from_its_record_are_not_sent_
     int calls = 0;
     fake_node replies_lost{[&calls](const fake_node::request& r) -> answer {
         if (!is_command(r, "EVAL") && !is_command(r, "EVALSHA")) return resp::bulk("sent without its call");
-        switch (++calls) {
-            case 1:
-            case 2:
-                return answer::silence();
-            case 3:
-                return answer::close();
-            case 4:
-                return resp::error("TRYAGAIN Multiple keys request during rehashing of slot");
-            case 5:
-                return resp::array({resp::integer(1), resp::bulk("ran")});
-            case 6:
-                return resp::array({resp::integer(1), resp::array({resp::bulk("first"), resp::bulk("second")})});
-            default:
-                return resp::array({resp::integer(1), resp::array({resp::integer(7)})});
-        }
+        if (++calls < 3) return answer::silence();
+        if (calls == 3) return answer::close();
+        if (calls == 4) return resp::error("TRYAGAIN Multiple keys request during rehashing of slot");
+        // Each call has its own pause, so the repeat of the first one may come before the others or after them.
+        if (std::ranges::contains(r, "INCR")) return resp::array({resp::integer(1), resp::array({resp::integer(7)})});
+        if (std::ranges::contains(r, "{t}k")) return resp::array({resp::integer(1), resp::bulk("ran")});
+        return resp::array({resp::integer(1), resp::array({resp::bulk("first"), resp::bulk("second")})});
     }};
     settings.seeds = {{"127.0.0.1", static_cast<std::uint16_t>(replies_lost.port())}};
     cluster client{settings};
