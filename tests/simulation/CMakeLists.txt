@@ -111,6 +111,9 @@ set_tests_properties(simulation.backlog_of_fences_at_close PROPERTIES LABELS sim
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
 set_tests_properties(simulation.backlog_of_early_reads PROPERTIES LABELS simulation TIMEOUT 600)
+# A frozen client reads a refusal with the server's time late. That must not make the server refuse the next write.
+add_test(NAME simulation.laws_after_a_late_clock COMMAND valkeyxx_simulation --laws --seed 1311079044)
+set_tests_properties(simulation.laws_after_a_late_clock PROPERTIES LABELS simulation TIMEOUT 600)
 # The checker rejects a history soon if the clients lack one of the two settings.
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)

@@ -86,9 +86,13 @@ bool once_attempts::is_due_to_sharing(std::string_view error) const noexcept {
 auto once_attempts::refused(std::string_view error) -> next_step {
     const request& call = *place_.call;
     is_refused_ = false;
-    const bool has_changed = dialogue_.refused(error);
     const auto clock = features::read_clock_error(error);
-    if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
+    if (clock) {
+        const routing::node_id node = call.route.attempt.at();
+        once_calls& all = once_of(engine_);
+        all.learn_clock(node, dialogue_.corrected_estimate(all.ahead(node), *clock, io::unix_time()));
+    }
+    const bool has_changed = dialogue_.refused(error);
     const bool has_lost_it = features::is_gone_error(error) && history_of(call.route.attempt.at()) != history_;
     if (clock || has_lost_it) return next_step::start_over;
     if (is_due_to_sharing(error) && !call.may_have_run_before()) {

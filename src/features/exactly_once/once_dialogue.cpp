@@ -53,6 +53,14 @@ std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {
     return named_ ? std::optional{error} : std::nullopt;
 }
 
+// A refusal may be read seconds after it was written, which makes the server's clock seem slow. An attempt that came
+// too late is no reason to lower the estimate: the next ones would be refused, too.
+std::chrono::milliseconds once_dialogue::corrected_estimate(std::chrono::milliseconds so_far,
+                                                            std::chrono::milliseconds told,
+                                                            std::chrono::milliseconds now) const noexcept {
+    return open_ && told >= *open_ ? std::max(so_far, told - now) : told - now;
+}
+
 // A script needs the rights to read and to write each of its keys, while a command may need only one of them. And in a
 // group, one key that the user may not use must not stop the other commands.
 bool once_dialogue::refused(std::string_view error) {

@@ -53,6 +53,13 @@ class once_dialogue {
     [[nodiscard]] std::optional<std::string_view> refusal_in(reply_view result);
     /// What came with the last such error: see once_status::refused. Null if there is nothing.
     [[nodiscard]] const value& beside_refusal() const noexcept { return beside_refusal_; }
+    /// How far the server's clock is ahead of ours, after it has refused the attempt for its time. Call it before
+    /// refused().
+    /// @param so_far  the estimate until now
+    /// @param told    the server's clock in the refusal, which is read at `now` by our clock
+    [[nodiscard]] std::chrono::milliseconds corrected_estimate(std::chrono::milliseconds so_far,
+                                                               std::chrono::milliseconds told,
+                                                               std::chrono::milliseconds now) const noexcept;
     /// The attempt was refused. True: it has another form now, which the server may accept.
     [[nodiscard]] bool refused(std::string_view error);
     /// The attempt has its reply, and the request will be sent again.

@@ -229,6 +229,13 @@ TEST_F(once_attempts, clock_may_differ_by_any_time_while_it_has_not_run) {
     EXPECT_TRUE(may_run(1, 2h, true));
 }
 
+TEST_F(once_attempts, refusal_that_is_read_late_does_not_lower_the_estimate_of_the_clock) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    EXPECT_EQ(dialogue.corrected_estimate(0s, 1h + 1s, 1h + 9s), 0s) << "it was read 8 s later";
+    EXPECT_EQ(dialogue.corrected_estimate(0s, 2h, 1h), 1h) << "the server's clock is ahead";
+    EXPECT_EQ(dialogue.corrected_estimate(0s, 10min, 1h), -50min) << "it is behind";
+}
+
 TEST_F(once_attempts, denied_key_is_left_out_once) {
     EXPECT_FALSE(dialogue.refused("NOPERM User app has no permissions to run the 'evalsha' command"));
     EXPECT_TRUE(dialogue.refused("NOPERM No permissions to access a key"));
