@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <exception>
 #include <future>
-#include <latch>
 #include <set>
 #include <string>
 #include <system_error>
@@ -26,6 +25,7 @@
 #include "integration/fixtures/clients/cancellation_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/latch.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -125,7 +125,7 @@ TEST_F(cancellation, scan_keeps_the_items_of_a_step_that_loses_a_race) {
     client.execute(ping(), asio::use_future).get();
     auto keys = scan(client);
     const auto lose = [&](auto step) {
-        std::latch begun{1};
+        latch begun{1};
         asio::post(client.context(), [&] { begun.wait(); });  // nothing ends before the timer
         asio::steady_timer timer{loop, 1h};
         auto first = asio::co_spawn(loop, first_of(std::move(step), timer), asio::use_future);

@@ -13,7 +13,6 @@
 #include <filesystem>
 #include <functional>
 #include <future>
-#include <latch>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +29,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/features.hpp"
+#include "support/latch.hpp"
 #include "support/program.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
@@ -178,7 +178,7 @@ TEST_P(an_asynchronous_client, may_be_closed_by_several_callbacks_at_once) {
 // If each waited for the other one, neither would ever end.
 TEST_P(an_asynchronous_client, may_be_closed_by_a_callback_of_another_client_which_it_closes) {
     const std::array both{made(), made()};
-    std::latch within{2};
+    latch within{2};
     std::vector<std::future<void>> ended;
     for (const auto& each : both) {
         const auto done = std::make_shared<std::promise<void>>();
@@ -412,7 +412,7 @@ TEST(a_subscriber_whose_client_has_gone, still_gives_each_message_once) {
         sending.execute(batch).throw_first_error();
         poll_until("the messages", [&] { return feed.statistics().queued == count; });
         std::vector<std::atomic<int>> seen(count);
-        std::latch begin{takers + 1};
+        latch begin{takers + 1};
         std::vector<std::thread> all;
         for (int i = 0; i < takers; ++i) {
             all.emplace_back([&] {
@@ -485,8 +485,8 @@ TEST(a_synchronous_subscriber, that_goes_wakes_who_waits_for_a_confirmation) {
 TEST(a_synchronous_subscriber, that_is_closed_waits_for_its_handler) {
     client c{settings()};
     subscriber feed = c.subscriber({.events = false});
-    std::latch begun{1};
-    std::latch may_end{1};
+    latch begun{1};
+    latch may_end{1};
     std::atomic<bool> ended = false;
     feed.subscribe("handled", [&](message&) {
         begun.count_down();
@@ -511,7 +511,7 @@ TEST(a_synchronous_subscriber, that_is_closed_waits_for_its_handler) {
 TEST(a_synchronous_subscriber, can_be_closed_by_handlers_of_several_threads) {
     client c{settings()};
     std::array feeds{c.subscriber({.events = false}), c.subscriber({.events = false})};
-    std::latch both{2};
+    latch both{2};
     for (subscriber& feed : feeds) {
         feed.subscribe("end", [&](message&) {
             both.arrive_and_wait();

@@ -18,6 +18,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/observability_world.hpp"
+#include "support/latch.hpp"
 #include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -225,13 +226,12 @@ TEST_F(observability, clients_may_come_and_go_while_somebody_looks) {
                 cluster client{settings};
                 EXPECT_TRUE(client.try_execute(get("k")));
                 async_cluster other{settings};
-                std::atomic<bool> done{false};
+                latch done{1};
                 other.try_execute(get("k"), [&](const result<std::optional<std::string>>& r) {
                     EXPECT_TRUE(r);
-                    done = true;
-                    done.notify_one();
+                    done.count_down();
                 });
-                done.wait(false);
+                done.wait();
             }
         });
     }

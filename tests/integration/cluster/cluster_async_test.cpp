@@ -4,7 +4,6 @@
 #include <atomic>
 #include <chrono>
 #include <future>
-#include <latch>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -21,6 +20,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/latch.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -73,7 +73,7 @@ class running_loop {
 /// Starts SET and then GET of many keys from several threads at once, and returns how many outcomes were wrong.
 int wrong_outcomes(async_cluster& client, int threads, int each) {
     std::atomic<int> wrong{0};
-    std::latch open{2L * threads * each};
+    latch open{2L * threads * each};
     std::vector<std::jthread> pool;
     for (int thread = 0; thread < threads; ++thread) {
         pool.emplace_back([&, thread] {
@@ -229,7 +229,7 @@ TEST(cluster_async, handlers_run_on_their_own_executor) {
     auto strand = asio::make_strand(other.get());
     async_cluster client{loop.get(), config_for(nodes())};
     constexpr int count = 2000;
-    std::latch open{count};
+    latch open{count};
     std::atomic<int> misplaced{0};
     int inside = 0;  // not atomic: the strand guards it
     for (int i = 0; i < count; ++i) {
@@ -249,7 +249,7 @@ TEST(cluster_async, callbacks_that_take_results_run_on_their_own_executor_too) {
     running_loop other{1};  // as above
     running_loop loop{1};
     async_cluster client{loop.get(), config_for(nodes())};
-    std::latch open{3};
+    latch open{3};
     std::atomic<int> misplaced{0};
     const auto seen = [&](auto outcome) {
         static_cast<void>(outcome);
@@ -291,7 +291,7 @@ TEST(cluster_async, refuses_more_than_may_be_under_way) {
     async_cluster client{c};
     std::atomic<int> done{0};
     std::atomic<int> refused{0};
-    std::latch open{1000};
+    latch open{1000};
     for (int i = 0; i < 1000; ++i) {
         client.execute(raw("DEBUG", "SLEEP", "0"), [&](result<value> r) {
             ++(r ? done : refused);

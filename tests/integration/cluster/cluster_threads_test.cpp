@@ -4,7 +4,6 @@
 #include <atomic>
 #include <chrono>
 #include <future>
-#include <latch>
 #include <string>
 #include <thread>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/latch.hpp"
 #include "support/server_report.hpp"
 
 namespace valkeyxx::testing::cluster_threads_test {
@@ -112,7 +112,7 @@ TEST(cluster_threads, close_ends_each_call_once) {
         std::atomic<int> answered{0};
         std::atomic<int> closed{0};
         std::atomic<int> other{0};
-        std::latch running{threads};
+        latch running{threads};
         std::vector<std::jthread> pool;
         for (int thread = 0; thread < threads; ++thread) {
             pool.emplace_back([&, thread] {

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <future>
 #include <iterator>
-#include <latch>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -22,6 +21,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
+#include "support/latch.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -304,7 +304,7 @@ TEST_F(topology_view, many_threads_that_are_sent_on_ask_once) {
     cluster client{c};
     std::atomic<int> failures{0};
     {
-        std::latch all_there{41};
+        latch all_there{41};
         std::vector<std::jthread> pool;
         for (int thread = 0; thread < 40; ++thread) {
             pool.emplace_back([&, thread] {
