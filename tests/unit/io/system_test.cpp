@@ -113,8 +113,10 @@ TEST(system_sockets, a_reset_discards_what_the_peer_has_not_received) {
     std::string all(written, '\0');
     boost::system::error_code end;
     EXPECT_LT(boost::asio::read(link.peer(), boost::asio::buffer(all), end), written);
-    // Wine tells a reset as the end of the stream.
-    EXPECT_TRUE(end == boost::asio::error::connection_reset || end == boost::asio::error::eof) << end;
+#ifdef _WIN32
+    if (end == boost::asio::error::eof) return;  // Wine tells a reset as the end of the stream
+#endif
+    EXPECT_EQ(end, boost::asio::error::connection_reset);
 }
 
 TEST(system_sleep, does_not_begin_if_the_word_has_changed_and_ends_at_the_deadline) {
