@@ -46,7 +46,7 @@ run_examples() {
     local folder=$1 compiler=$2 flags=$3 standard=$4 example programs
     programs=$(printf "$PWD/examples/%s.cpp;" "${examples[@]}")
     cmake -S tests/compile/consumer -B "$folder/$standard" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
-        -DCMAKE_CXX_FLAGS="$flags -Wall -Wextra -Werror -Wno-error=deprecated-declarations" -DCMAKE_CXX_STANDARD="$standard" \
+        -DCMAKE_CXX_FLAGS="$flags -Wall -Wextra -Werror" -DCMAKE_CXX_STANDARD="$standard" \
         -DCMAKE_PREFIX_PATH="$PWD/$folder/installed" -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" \
         -DPROGRAMS="${programs%;}" &&
         cmake --build "$folder/$standard" -j "$jobs" || return 1
