@@ -16,7 +16,6 @@ apt-get update -q
 mirror=$(debian_mirror)
 sources=${VALKEYXX_SYSTEM_ROOT-}/etc/apt/sources.list.d/valkeyxx-$release.sources
 trap 'rm -f "$sources"' EXIT  # nothing else is to come from there
-printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${mirror#* }" "$release" \
-    /usr/share/keyrings/debian-archive-keyring.gpg >"$sources"
+debian_source "${mirror#* }" "$release" >"$sources"
 apt-get update -q --error-on=any
 DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$@"

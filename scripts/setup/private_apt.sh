@@ -9,6 +9,12 @@ debian_mirror() {
         { echo "apt knows no mirror of Debian" >&2 && return 1; }
 }
 
+# debian_source ADDRESS RELEASE [deb|deb-src]: prints the text of a .sources file.
+debian_source() {
+    printf 'Types: %s\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${3:-deb}" "$1" "$2" \
+        /usr/share/keyrings/debian-archive-keyring.gpg
+}
+
 # private_apt FOLDER RELEASE [deb|deb-src] [ARCHITECTURE]: from now on, apt keeps its lists and its cache in the folder,
 # and takes nothing for installed. It uses the mirror of this machine. Call `apt-get update` next.
 private_apt() {
@@ -16,8 +22,7 @@ private_apt() {
     mkdir -p "$apt"/{etc/apt.conf.d,etc/preferences.d,lists/partial,cache/archives/partial}
     touch "$apt/status"
     mirror=$(debian_mirror) || return 1
-    printf 'Types: %s\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${3:-deb}" "${mirror#* }" "$2" \
-        /usr/share/keyrings/debian-archive-keyring.gpg >"$apt/next.sources"
+    debian_source "${mirror#* }" "$2" "${3:-deb}" >"$apt/next.sources"
     cat >"$apt/apt.conf" <<END
 Dir::Etc "$apt/etc";
 Dir::Etc::sourcelist "$apt/next.sources";

@@ -266,15 +266,14 @@ update_lists() { as_root apt-get update -q -o Acquire::Retries=1 -o Acquire::htt
 # Adds the backports of this release of Debian from the mirror the machine already uses, and fails if there is nothing to
 # add. They rank below the release itself, so that only what the release lacks comes from them.
 add_backports() {
-    local key=/usr/share/keyrings/debian-archive-keyring.gpg mirror name file
+    local mirror name file
     mirror=$(debian_mirror) || return 1
     name=${mirror%% *}-backports
     file=$system_root/etc/apt/sources.list.d/$name.sources
     # shellcheck disable=SC2016  # apt's variable, not the shell's
     [[ ! -e $file && $(apt-get indextargets --format ' $(CODENAME) ') != *" $name "* ]] || return 1
     added=$file
-    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "${mirror#* }" "$name" "$key" |
-        as_root tee "$added"
+    debian_source "${mirror#* }" "$name" | as_root tee "$added"
 }
 
 remove_backports() {
