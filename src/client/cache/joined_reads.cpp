@@ -20,8 +20,10 @@ bool joined_reads::may_share(const request& r) const noexcept {
     if (r.wants(demand::replica)) return false;
     const connection* const c = engine_.nodes().shared_connection(engine_.router().primary(r.facts().slot));
     if (c == nullptr) return true;
-    const bool may_fail_at_once =
-        engine_.settings().when_down == down_policy::fail && !engine_.router().status(c->node()).is_open();
+    const routing::node_status& node = engine_.router().status(c->node());
+    const bool may_fail_at_once = engine_.settings().when_down == down_policy::fail
+                                      ? !node.is_open()
+                                      : engine_.is_synchronous() && node.is_down();
     return !may_fail_at_once && c->limit().waiting().empty() && (!c->ready() || c->tracks());
 }
 

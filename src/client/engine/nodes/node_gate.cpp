@@ -1,6 +1,7 @@
 #include "client/engine/nodes/node_gate.hpp"
 
 #include <algorithm>
+#include <new>
 #include <string>
 
 #include "client/engine/engine.hpp"
@@ -44,15 +45,41 @@ bool node_gate::has_other_nodes(const request& r) const noexcept {
            r.route.attempt.sends() <= tries_of_any_node;
 }
 
-bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
-    return engine_.settings().when_down == down_policy::fail && status.is_down();
+bool node_gate::never_waits() const noexcept {
+    return engine_.settings().when_down == down_policy::fail;
+}
+
+// `no_node` stands for the slots that no node serves.
+bool node_gate::is_down(routing::node_id node) const noexcept {
+    return node == no_node ? engine_.router().ready() : engine_.router().status(node).is_down();
+}
+
+// Whether threads could do better than to wait for this node.
+bool node_gate::frees_threads_from(routing::node_id node) const noexcept {
+    return has_several_threads_ && is_down(node) &&
+           std::ranges::any_of(engine_.router().heads(), [this](routing::node_id other) { return !is_down(other); });
+}
+
+// A command that blocks has that time on top of its timeout.
+bool node_gate::lets_wait(const request& r, node_timer& timer, io::time_point now) const noexcept {
+    timer.outage.met(now);
+    return timer.outage.lets_wait({.number = r.number(),
+                                   .caller = r.order.caller,
+                                   .timeout = std::max(engine_.time_allowed(r), r.deadline() - now),
+                                   .deadline = r.deadline()},
+                                  now);
+}
+
+bool node_gate::fails_fast(const request& r, routing::node_id node) {
+    if (never_waits()) return is_down(node);
+    return frees_threads_from(node) && !lets_wait(r, timer_of(node), io::clock::now());
 }
 
 // The node may pause only writes, or the connection of confirmed writes may recover later than the shared one. And a
 // synchronous client sends the rest of a large command that was given up only while another call waits.
 bool node_gate::passes_silence(const request& r, routing::node_id node) const noexcept {
     const connection* const shared = engine_.nodes().shared_connection(node);
-    if (engine_.is_synchronous() && shared != nullptr && shared->queued_bytes() != 0) return true;
+    if (never_waits() && engine_.is_synchronous() && shared != nullptr && shared->queued_bytes() != 0) return true;
     const side_channel* const side = engine_.nodes().side_channel_to(node);
     return !r.is_confirmed() && side != nullptr && engine_.nodes().answers(node) && !side->is_silent_like(*shared);
 }
@@ -60,7 +87,12 @@ bool node_gate::passes_silence(const request& r, routing::node_id node) const no
 // --- requests that arrive ---
 
 bool node_gate::keeps(request& r, const routing::step& next) {
-    if (keeps_for_successor(r, next.node)) return true;
+    if (awaits_successor(r, next.node)) {
+        if (!fails_fast(r, next.node)) return keeps_for_successor(r, next.node);
+        r.route.attempt.not_sent();
+        fail_as_down(r, next.node);
+        return true;
+    }
     // The probe has had to wait on its way, as at a fence.
     if (r.at_end.has(on_end::tell_node) && engine_.router().status(next.node).has_probe()) return false;
     r.at_end.remove(on_end::tell_node);
@@ -68,7 +100,7 @@ bool node_gate::keeps(request& r, const routing::step& next) {
     const routing::node_status& status = engine_.health().review(next.node);
     const auto now = io::clock::now();
     routing::command_traits command = traits_of(r);
-    const bool fails = fails_fast(status) && !next.reading && !has_other_nodes(r);
+    const bool fails = !next.reading && !has_other_nodes(r) && fails_fast(r, next.node);
     if (fails) command.retries = retry_on::usual;  // otherwise each command without retries would be sent
     const obstacle found = status.obstacle_for(command);
     // A read that has a choice of nodes does not wait for a replica: it is routed again after its failure.
@@ -84,9 +116,13 @@ bool node_gate::keeps(request& r, const routing::step& next) {
     return found == obstacle::limit && is_kept_by_limit(r, next.node, now);
 }
 
+bool node_gate::awaits_successor(const request& r, routing::node_id node) const noexcept {
+    return engine_.router().status(node).is_leaving() && r.is_from_user() &&
+           routing::waits_for_successor(r.facts(), r.route.pinned != no_node);
+}
+
 bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
-    if (!engine_.router().status(node).is_leaving() || !r.is_from_user()) return false;
-    if (!routing::waits_for_successor(r.facts(), r.route.pinned != no_node)) return false;
+    if (!awaits_successor(r, node)) return false;
     r.at_end.remove(on_end::tell_node);
     r.route.attempt.not_sent();
     engine_.order().wait_in(retry_queue::successor, r, node);
@@ -97,7 +133,7 @@ bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_poi
     node_timer& timer = timer_of(node);
     routing::node_status& status = engine_.router().status(node);
     const retry_queue& waiting = engine_.order().retries();
-    const bool fails = fails_fast(status);
+    const bool fails = fails_fast(r, node);
     const bool is_exhausted = r.route.attempt.is_exhausted(engine_.policy());
     const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
     if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
@@ -155,7 +191,7 @@ bool node_gate::keeps_waiting(request& r, const routing::step& wait) {
     if (wait.own_reason || !may_wait_for(r, node) || has_other_nodes(r) || found == obstacle::none ||
         found == obstacle::limit)
         return false;
-    if (fails_fast(status)) {
+    if (fails_fast(r, node)) {
         fail_as_down(r, node);
     } else {
         hold(r, node);
@@ -168,11 +204,10 @@ bool node_gate::waits_for_topology(request& r, const routing::step& wait) {
     const routing::attempt& tried = r.route.attempt;
     const bool is_not_served = router.ready() && tried.has_slot() && router.primary(tried.slot()) == no_node;
     if (wait.own_reason || !r.is_from_user() || (router.ready() && !is_not_served)) return false;
-    const bool fails = engine_.settings().when_down == down_policy::fail;
-    if (fails && waits_for_refresh(r)) return true;
-    if (fails && is_not_served) {
-        engine_.fail(r, routing::slot_not_served(tried.slot()), executed::no);
-    } else if (const auto& why = engine_.topology().why_missing(); fails && why) {
+    if (waits_for_refresh(r)) return true;
+    if (is_not_served && fails_fast(r, no_node)) {
+        fail_as_down(r, no_node);
+    } else if (const auto& why = engine_.topology().why_missing(); never_waits() && why) {
         engine_.fail(r, *why, executed::no);
     } else {
         hold(r, no_node);
@@ -197,12 +232,13 @@ void node_gate::hold(request& r, routing::node_id node) {
 bool node_gate::waits_for_refresh(request& r) {
     const auto now = io::clock::now();
     const bool is_outdated = engine_.is_synchronous() && now < resumed_at_ + engine_.settings().suspect_after;
-    if (!is_outdated || !engine_.updater().busy()) return false;
+    if (!never_waits() || !is_outdated || !engine_.updater().busy()) return false;
     engine_.order().wait_until(r, now + std::chrono::milliseconds{1});
     return true;
 }
 
 void node_gate::fail_as_down(request& r, routing::node_id node) {
+    if (node == no_node) return engine_.fail(r, routing::slot_not_served(r.route.attempt.slot()), executed::no);
     routing::node_status& status = engine_.router().status(node);
     status.used(io::clock::now());
     if (waits_for_refresh(r)) return;
@@ -210,9 +246,12 @@ void node_gate::fail_as_down(request& r, routing::node_id node) {
     const bool refuses = status.state() == node_state::refusing && status.refuses() == routing::refusal_scope::keys;
     const std::string reason =
         refuses || status.state() == node_state::unreachable ? why->text() : "it does not answer";
+    const char* const rule = never_waits() ? " (the node is down, and config::when_down is fail)"
+                                           : " (the node has been down for longer than the call's timeout, and "
+                                             "another thread waits for it)";
     engine_.fail(r,
                  error{{.code = refuses ? why->which() : errc::cannot_connect,
-                        .text = reason + " (the node is down, and config::when_down is fail)",
+                        .text = reason + rule,
                         .server_code = refuses ? std::string{why->server_code()} : std::string{}}},
                  executed::no);
 }
@@ -270,6 +309,15 @@ void node_gate::timed_out(connection& on, const request& r) {
     if (limit.timed_out(on.oldest(), on.next(), allowed, io::clock::now())) falls_behind(on, allowed);
 }
 
+// A command that blocks may have waited at a healthy node for most of its time.
+void node_gate::expired(const request& r) noexcept try {
+    const routing::node_id node = r.route.attempt.at();
+    if (node == no_node || !r.is_from_user() || r.wire.blocking || !frees_threads_from(node)) return;
+    timer_of(node).outage.outlasted(engine_.time_of_call(r), io::clock::now());
+} catch (const std::bad_alloc&) {
+    // The outage counts from the next call.
+}
+
 void node_gate::falls_behind(connection& on, routing::duration allowed) {
     if (!engine_.settings().limit_by_latency) return;
     node_timer& timer = timer_of(on.node());
@@ -306,8 +354,13 @@ void node_gate::resume() noexcept {
 void node_gate::changed(routing::node_id node) noexcept {
     const auto found = timers_.find(node);
     if (found == timers_.end()) return;
-    if (fails_fast(engine_.router().status(node))) found->second.looks_at_all = true;
-    schedule(found->second, io::clock::now());
+    const auto now = io::clock::now();
+    if (!is_down(node)) {
+        found->second.outage.seems_over(now);
+    } else if (never_waits()) {
+        found->second.looks_at_all = true;
+    }
+    schedule(found->second, now);
 }
 
 auto node_gate::timer_of(routing::node_id node) -> node_timer& {
@@ -344,6 +397,7 @@ void node_gate::on_due(node_timer& timer, io::time_point now) {
     if (node == no_node) {
         if (waiting.holds_for(node)) engine_.updater().want(now);
         if (engine_.router().ready()) engine_.order().release_moved();  // a MOVED may have named the node
+        free_threads(timer, now);
         schedule(timer, now);
         return;
     }
@@ -351,6 +405,7 @@ void node_gate::on_due(node_timer& timer, io::time_point now) {
     engine_.health().review(node);
     if (std::exchange(timer.looks_at_all, false)) engine_.order().release_all_for(node);
     if (timer.unchecked_failures != 0) fail_impatient(timer);
+    free_threads(timer, now);
     // Requests that go elsewhere or fail leave the place of the probe to the next one.
     for (std::size_t left = waiting.count_for(node) + 1; left != 0 && waiting.holds_for(node); --left) {
         const routing::node_status& status = engine_.router().status(node);
@@ -379,6 +434,18 @@ void node_gate::fail_impatient(node_timer& timer) {
                (!is_retried && status.obstacle_for(command) != obstacle::none);
     };
     engine_.order().take_waiting_for(timer.node, gives_up, [&](request& r) { engine_.fail(r, why, executed::no); });
+}
+
+// The outage may have become too long for calls that began to wait earlier.
+void node_gate::free_threads(node_timer& timer, io::time_point now) {
+    if (!frees_threads_from(timer.node)) return;
+    const auto gives_up = [&](const order_entry& e) {
+        const request& r = e.who;
+        if (!e.is_in(timer.node) || (timer.node == no_node && !r.route.attempt.has_slot())) return false;
+        return !lets_wait(r, timer, now);
+    };
+    engine_.order().take_waiting_for(timer.node, gives_up,
+                                     [&](request& r) { engine_.proceed(r, [&] { fail_as_down(r, timer.node); }); });
 }
 
 void node_gate::stop() noexcept {

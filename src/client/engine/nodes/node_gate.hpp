@@ -1,7 +1,7 @@
 // Holds back the requests for a node that is unreachable, refusing or slow, and lets them go on: one at a time as the
 // probe, or as far as the limit has room. routing::node_status decides. The requests wait in the retry_queue, without
-// timers of their own. It also holds back writes for a primary that is about to be replaced. Requires the engine's
-// lock.
+// timers of their own. Those that may not wait for a shard that is down fail here. It also holds back writes for a
+// primary that is about to be replaced. Requires the engine's lock.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "routing/nodes/node_status.hpp"
+#include "routing/nodes/shard_outage.hpp"
 
 namespace valkeyxx::clients {
 
@@ -35,6 +36,8 @@ class node_gate {
     void probe_ended(const request& r, const error* why) noexcept;
     /// On this shared connection, the request has timed out, as have those before it.
     void timed_out(connection& on, const request& r);
+    /// The deadline of a request has passed, wherever it was.
+    void expired(const request& r) noexcept;
     /// Its node has a queue that is too long for commands with so much time.
     void falls_behind(connection& on, routing::duration allowed);
 
@@ -46,6 +49,8 @@ class node_gate {
     /// The state of the node has changed.
     void changed(routing::node_id node) noexcept;
 
+    /// A thread of a synchronous client waits while another one does.
+    void threads_meet() noexcept { has_several_threads_ = true; }
     /// The client is called after a pause.
     void resumed(io::time_point now) noexcept { resumed_at_ = now; }
     [[nodiscard]] io::time_point resumed_at() const noexcept { return resumed_at_; }
@@ -60,6 +65,7 @@ class node_gate {
 
         node_gate& gate;
         routing::node_id node;
+        routing::shard_outage outage;          // for `no_node`: of the slots that no node serves
         std::uint32_t unchecked_failures = 0;  // failed probes since the waiting requests were last checked
         bool looks_at_all = false;             // some of them may not need to wait any more
     };
@@ -67,7 +73,12 @@ class node_gate {
     [[nodiscard]] routing::command_traits traits_of(const request& r) const noexcept;
     [[nodiscard]] bool may_wait_for(const request& r, routing::node_id node) const noexcept;
     [[nodiscard]] bool has_other_nodes(const request& r) const noexcept;
-    [[nodiscard]] bool fails_fast(const routing::node_status& status) const noexcept;
+    [[nodiscard]] bool awaits_successor(const request& r, routing::node_id node) const noexcept;
+    [[nodiscard]] bool never_waits() const noexcept;
+    [[nodiscard]] bool is_down(routing::node_id node) const noexcept;
+    [[nodiscard]] bool frees_threads_from(routing::node_id node) const noexcept;
+    [[nodiscard]] bool lets_wait(const request& r, node_timer& timer, io::time_point now) const noexcept;
+    [[nodiscard]] bool fails_fast(const request& r, routing::node_id node);
     [[nodiscard]] bool passes_silence(const request& r, routing::node_id node) const noexcept;
     [[nodiscard]] bool is_kept_by_limit(request& r, routing::node_id node, io::time_point now);
     [[nodiscard]] bool is_kept_by_probe(request& r, routing::node_id node, io::time_point now);
@@ -78,6 +89,7 @@ class node_gate {
     void fail_as_down(request& r, routing::node_id node);
     void probe_failed(node_timer& timer, routing::duration pause) noexcept;
     void fail_impatient(node_timer& timer);
+    void free_threads(node_timer& timer, io::time_point now);
 
     node_timer& timer_of(routing::node_id node);
     void schedule(node_timer& timer, io::time_point now) noexcept;
@@ -87,6 +99,7 @@ class node_gate {
     std::unordered_map<routing::node_id, node_timer> timers_;
     std::vector<routing::node_id> limited_;  // has room for all nodes of `timers_`
     io::time_point resumed_at_{};
+    bool has_several_threads_ = false;
 };
 
 }  // namespace valkeyxx::clients

@@ -65,6 +65,7 @@ error timeout_of(engine& e, const request& r, routing::overdue_request state, ro
 
 void end_given_up(engine& e, request& r, giving_up why, const routing::overdue_request& state,
                   routing::node_id awaited) {
+    if (why == giving_up::expired) e.gate().expired(r);
     e.fail(r, why == giving_up::cancelled ? error{errc::cancelled, "cancelled"} : timeout_of(e, r, state, awaited),
            state.may_have_run ? executed::unknown : executed::no);
 }

@@ -91,6 +91,7 @@ inline bool leader_follower::read(std::unique_lock<std::mutex>& lock, connection
 
 // True: `w` is finished, and the lock is released.
 bool leader_follower::sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
+    engine_.gate().threads_meet();
     w.woken_ = false;
     w.asleep_ = true;
     w.wake_.reset();
