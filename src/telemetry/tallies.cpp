@@ -17,7 +17,7 @@ void begin_counters(node_tally& of_node) {
     for (const auto* const event :
          {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited", "found_done",
           "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable", "node_healthy", "wrong_node",
-          "deployment_replaced"}) {
+          "deployment_replaced", "failover_stuck"}) {
         of_node.events.add(event, 0);
     }
     for (const errc code : {errc::timed_out, errc::connection_lost, errc::cannot_connect}) {

@@ -1,42 +1,77 @@
 #include "topology/failover_wait.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace valkeyxx::topology {
 
 void failover_wait::elected(const endpoint& leader, const endpoint& leaving, time_point now) {
-    forget(leader, now);
-    elections_.push_back({.leader = leader, .leaving = leaving, .heard = now});
-    if (primary_ == leaving) begin(now);
+    aborted(leader);
+    failovers_.push_back({.leader = leader, .leaving = leaving, .heard = now});
 }
 
 void failover_wait::promoted(const endpoint& leader) noexcept {
-    for (election& e : elections_) e.has_promoted = e.has_promoted || e.leader == leader;
+    for (failover& f : failovers_) f.has_promoted = f.has_promoted || f.leader == leader;
 }
 
-void failover_wait::aborted(const endpoint& leader, time_point now) noexcept {
-    forget(leader, now);
-    const bool has_other = std::ranges::any_of(elections_, [this](const election& e) { return primary_ == e.leaving; });
-    if (now < until_ && !has_other) left_ = std::exchange(until_, now) - now;
+void failover_wait::aborted(const endpoint& leader) noexcept {
+    std::erase_if(failovers_, [&](const failover& f) { return f.leader == leader; });
+}
+
+void failover_wait::may_have_missed_announcement() noexcept {
+    for (failover& f : failovers_) f.may_have_ended_unheard = true;
+}
+
+void failover_wait::asked(time_point now) noexcept {
+    std::erase_if(failovers_, [&](const failover& f) { return primary_ != f.leaving && f.heard + patience <= now; });
+    for (failover& f : failovers_) f.unconfirmed_since = f.unconfirmed_since.value_or(now);
+}
+
+// A sentinel of another deployment may have a newer epoch, too, but does not know the server.
+bool failover_wait::names_successor(const sentinel_report& says, const endpoint& leaving) const noexcept {
+    if (!says.primary || says.primary == leaving) return false;
+    return says.state.address == leaving ||
+           (says.state.epoch > epoch_ &&
+            std::ranges::contains(says.replicas, leaving, &commands::sentinel_replica::address));
+}
+
+void failover_wait::reported(const endpoint& sentinel, const sentinel_report& says, time_point asked, time_point now) {
+    if (says.leads_failover && says.primary == says.state.address) return elected(sentinel, says.state.address, now);
+    bool has_ended = false;
+    for (failover& f : failovers_) {
+        const bool is_leader = f.leader == sentinel;
+        const bool has_successor = names_successor(says, f.leaving);
+        // If the user may ask only for the address, the leader's announcements are all that the client has.
+        const bool is_not_aborted = is_leader && !says.tells_state && !f.may_have_ended_unheard;
+        if (has_successor || is_not_aborted) {
+            f.has_promoted = f.has_promoted || has_successor;
+            f.unconfirmed_since.reset();
+            f.looks = 0;
+        } else if (is_leader && says.tells_state && asked >= f.heard) {
+            has_ended = true;
+        }
+    }
+    if (has_ended) aborted(sentinel);
 }
 
 void failover_wait::found(const endpoint& primary, std::uint64_t epoch) {
-    if (primary_ == primary && epoch <= epoch_) return;
+    const bool is_new = primary_ != primary || epoch > epoch_;
     primary_ = primary;
     epoch_ = epoch;
-    until_ = last_heard_ = time_point::min();
-    std::erase_if(elections_, [&primary](const election& e) { return e.has_promoted || e.leaving != primary; });
-    if (!elections_.empty()) begin(elections_.back().heard);
+    if (is_new) std::erase_if(failovers_, [&](const failover& f) { return f.has_promoted || f.leaving != primary; });
 }
 
-void failover_wait::begin(time_point heard) noexcept {
-    if (std::exchange(last_heard_, heard) <= heard - renewed_after) left_ = longest;
-    if (heard >= until_) until_ = heard + std::exchange(left_, duration{});
+// Time alone proves nothing: a synchronous client reads no answer between its calls. It takes no looks then either.
+void failover_wait::look(time_point now) noexcept {
+    constexpr int least_looks = 4;
+    for (failover& f : failovers_) f.looks += f.unconfirmed_since ? 1 : 0;
+    std::erase_if(failovers_, [now](const failover& f) {
+        return f.looks >= least_looks && now - f.unconfirmed_since.value_or(now) >= patience;
+    });
 }
 
-void failover_wait::forget(const endpoint& leader, time_point now) noexcept {
-    std::erase_if(elections_, [&](const election& e) { return e.leader == leader || e.heard + longest <= now; });
+const endpoint* failover_wait::leader() const noexcept {
+    const auto open = std::ranges::find_if(failovers_, [this](const failover& f) { return primary_ == f.leaving; });
+    return open != failovers_.end() ? &open->leader : nullptr;
 }
 
 }  // namespace valkeyxx::topology

@@ -1,11 +1,16 @@
-// Decides for how long writes wait after a sentinel has announced that it leads a failover. The old primary still
-// acknowledges writes then, which its successor may never get.
+// Decides whether writes wait because a sentinel leads a failover. The old primary still acknowledges writes then,
+// which its successor may never get.
+//
+// The wait begins when the leader announces or reports its failover. It ends when the new primary is found, when the
+// leader has given up, or when no sentinel has confirmed the failover for `patience`. It has no other limit.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <vector>
+
+#include "topology/sentinel_reply.hpp"
 
 #include <valkeyxx/endpoint.hpp>
 
@@ -14,43 +19,48 @@ namespace valkeyxx::topology {
 class failover_wait {
   public:
     using time_point = std::chrono::steady_clock::time_point;
-    using duration = std::chrono::steady_clock::duration;
 
-    /// All waits for one primary together, so that repeated announcements cannot keep writes from it.
-    static constexpr std::chrono::seconds longest{3};
-    /// After so long without an election, the whole time is available again.
-    static constexpr std::chrono::seconds renewed_after{10};
+    /// From the first question that brings no confirmation.
+    static constexpr std::chrono::seconds patience{3};
+    /// How often look() is called while writes wait.
+    static constexpr std::chrono::milliseconds between_looks{250};
 
     /// @param leaving  the primary that this sentinel is about to replace
     void elected(const endpoint& leader, const endpoint& leaving, time_point now);
     /// The sentinel has named a new primary. The wait lasts until that is found.
     void promoted(const endpoint& leader) noexcept;
-    void aborted(const endpoint& leader, time_point now) noexcept;
+    void aborted(const endpoint& leader) noexcept;
+    /// A connection to a sentinel has ended.
+    void may_have_missed_announcement() noexcept;
+    /// The client asks all sentinels.
+    void asked(time_point now) noexcept;
+    /// @param asked  when the questions for this report were sent
+    void reported(const endpoint& sentinel, const sentinel_report& says, time_point asked, time_point now);
     /// The result of a round of discovery. A newer epoch at the same address is a new primary, too.
     void found(const endpoint& primary, std::uint64_t epoch);
+    /// Forgets the failovers that nobody confirms.
+    void look(time_point now) noexcept;
 
-    /// Writes wait while this is in the future.
-    [[nodiscard]] time_point until() const noexcept { return until_; }
+    /// The sentinel for whose failover writes wait; nullptr: they do not wait.
+    [[nodiscard]] const endpoint* leader() const noexcept;
 
   private:
-    struct election {
+    struct failover {
         endpoint leader;
         endpoint leaving;
         time_point heard;
+        std::optional<time_point> unconfirmed_since = {};
+        int looks = 0;  // since then
         bool has_promoted = false;
+        bool may_have_ended_unheard = false;
     };
 
-    void begin(time_point heard) noexcept;
-    // Also the elections that are too old to hold writes.
-    void forget(const endpoint& leader, time_point now) noexcept;
+    [[nodiscard]] bool names_successor(const sentinel_report& says, const endpoint& leaving) const noexcept;
 
     std::optional<endpoint> primary_;
     std::uint64_t epoch_ = 0;
-    time_point until_ = time_point::min();
-    time_point last_heard_ = time_point::min();
-    duration left_ = longest;  // for further waits
     // The last one of each sentinel, also about other servers: after a pause, a synchronous client is behind.
-    std::vector<election> elections_;
+    std::vector<failover> failovers_;
 };
 
 }  // namespace valkeyxx::topology

@@ -341,7 +341,7 @@ std::optional<sentinel_discovery::claim> sentinel_discovery::successor(time_poin
 
 sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {
     auto finding = finding_of(c);
-    run_ids_ = run_ids_of(c);
+    run_ids_ = run_ids_of(c.primary);
     // Sentinels that were cut off from the others do not know of a failover.
     const bool by_most = c.voters.size() >= majority();
     if (by_most || !confirmed_by_most_) confirmed_at_ = asked_at_;
@@ -408,13 +408,23 @@ void sentinel_discovery::note_left_out(const sentinel_finding& finding) {
     }
 }
 
-reported_run_ids sentinel_discovery::run_ids_of(const claim& c) const {
-    reported_run_ids all;
+// A server that was just promoted is still among the replicas.
+std::vector<std::string> sentinel_discovery::run_ids_of(const endpoint& at) const {
+    std::vector<std::string> all;
     for (const testimony& t : heard_) {
-        if (contains(c.voters, t.voter) && t.report.state.address == c.primary)
-            all.add(t.report.state.id, asked_at_ - t.report.info_age);
+        if (t.report.state.address == at) all.push_back(t.report.state.id);
+        for (const auto& r : t.report.replicas) {
+            if (r.address == at) all.push_back(r.id);
+        }
     }
+    std::erase(all, std::string{});
     return all;
+}
+
+bool sentinel_discovery::is_other_server(const endpoint& at, std::string_view run_id) const {
+    auto known = run_ids_of(at);
+    if (found_ && found_->primary == at) known.insert(known.end(), run_ids_.begin(), run_ids_.end());
+    return !run_id.empty() && !known.empty() && !contains(known, run_id);
 }
 
 // The replicas that the voters of the claim report. A replica is left out if half of them consider it down or do not

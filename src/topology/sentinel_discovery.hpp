@@ -14,11 +14,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "topology/left_out_nodes.hpp"
-#include "topology/run_ids.hpp"
 #include "topology/sentinel_reply.hpp"
 #include "topology/sentinel_roster.hpp"
 #include "topology/url_rule.hpp"
@@ -128,8 +128,10 @@ class sentinel_discovery {
     /// When the last round began in which most sentinels named found()->primary. If that has never been so, any round
     /// counts. nullopt: there was none.
     [[nodiscard]] std::optional<time_point> confirmed_at() const noexcept { return confirmed_at_; }
-    /// What the sentinels have reported for found()->primary, in the last round that has had a result.
-    [[nodiscard]] const reported_run_ids& run_ids() const noexcept { return run_ids_; }
+    /// Whether the sentinels know the server at this address by another run ID. A host name may be outdated, and lead
+    /// to the primary of another service. This also holds for a server that has restarted, until a sentinel reads its
+    /// new ID, which takes up to ten seconds. False if the server or the sentinels tell no ID.
+    [[nodiscard]] bool is_other_server(const endpoint& at, std::string_view run_id) const;
     /// Why the last round that is over found no primary; empty if it did.
     [[nodiscard]] const std::string& problems() const noexcept { return verdict_; }
     /// Whether waiting may help: a sentinel knows the service, even if its primary cannot be used at the moment.
@@ -163,7 +165,7 @@ class sentinel_discovery {
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
     [[nodiscard]] sentinel_finding finding_of(const claim& c) const;
     void note_left_out(const sentinel_finding& finding);
-    [[nodiscard]] reported_run_ids run_ids_of(const claim& c) const;
+    [[nodiscard]] std::vector<std::string> run_ids_of(const endpoint& at) const;
     [[nodiscard]] bool is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
@@ -217,7 +219,7 @@ class sentinel_discovery {
     bool primary_answers_ = false;
     bool reads_replicas_ = false;
     left_out_nodes left_out_;
-    reported_run_ids run_ids_;
+    std::vector<std::string> run_ids_;  // of found_->primary, in the last round that has had a result
     bool running_ = false;
     bool may_pass_ = false;
 };

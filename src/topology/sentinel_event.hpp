@@ -1,5 +1,5 @@
 // Parses announcements of sentinels, which are untrusted input. They cause the client to ask the sentinels, or to
-// let writes wait for a limited time.
+// let writes wait while these confirm a failover.
 #pragma once
 
 #include <array>

@@ -21,10 +21,9 @@ result<void> take(T& to, reply_view answer) {
     return {};
 }
 
-std::chrono::milliseconds info_age_in(reply_view state) {
-    constexpr std::int64_t longest = 3'600'000;
-    const std::int64_t age = resp::field(state, "info-refresh").as_integer().value_or(0);
-    return std::chrono::milliseconds{std::clamp<std::int64_t>(age, 0, longest)};
+// A sentinel has the flag from its candidacy on. One that is cut off from the others is never elected.
+bool is_elected(reply_view state) {
+    return resp::field(state, "failover-state").text() != "wait_start";
 }
 
 }  // namespace
@@ -50,9 +49,11 @@ result<void> read_answer(sentinel_question q, reply_view answer, sentinel_report
         case sentinel_question::myid:
             into.id = answer.text();
             return {};
-        case sentinel_question::state:
-            if (answer.is_aggregate()) into.info_age = info_age_in(answer);
-            return take(into.state, answer);
+        case sentinel_question::state: {
+            auto done = take(into.state, answer);
+            into.leads_failover = done && into.state.flags.failover && is_elected(answer);
+            return done;
+        }
         case sentinel_question::replicas: {
             auto done = take(into.replicas, answer);
             std::erase_if(into.replicas, [](const auto& r) { return !usable(r.address); });

@@ -1,7 +1,6 @@
 // The five commands about a service that a sentinel gets in one write, and its replies, which are untrusted input.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -20,7 +19,7 @@ struct sentinel_report {
     bool tells_state = true;                ///< false: the user may only query the address
     std::vector<commands::sentinel_replica> replicas = {};
     std::vector<commands::sentinel_peer> peers = {};
-    std::chrono::milliseconds info_age{};  ///< since the primary has told the sentinel its run ID
+    bool leads_failover = false;  ///< it was elected, and has not finished or aborted its failover
 };
 
 enum class sentinel_question : std::uint8_t { myid, state, replicas, peers, address };

@@ -62,7 +62,7 @@ struct client::state {
         // After a pause, connections may have ended without notice, and sentinels may have announced a change. So the
         // events of the loop are processed first.
         const bool was_away = now - engine->called_at() > clients::engine::rest;
-        if (was_away || (looks_regularly && now - last_look > std::chrono::milliseconds{50})) [[unlikely]]
+        if (was_away || now >= next_look) [[unlikely]]
             catch_up(lock, now);
         engine->called(now);
         if (engine->timers().bound() <= now) [[unlikely]]
@@ -75,7 +75,15 @@ struct client::state {
         loop.poll();
         lock.lock();
         waiters.wake_driver_again();
-        last_look = now;
+        // Sentinels announce a failover at any time, and promote a replica about 100 ms later. And calls that fail at
+        // once would never read that a node is back.
+        if (engine->uses_sentinel()) {
+            next_look = now + std::chrono::milliseconds{1};
+        } else if (engine->settings().when_down == down_policy::fail) {
+            next_look = now + std::chrono::milliseconds{50};
+        } else {
+            next_look = io::time_point::max();
+        }
     }
 
     static auto submission(const encoded_command& c, const target* to, bool each) noexcept {
@@ -232,9 +240,7 @@ struct client::state {
     io::work_guard busy{loop};
     std::shared_ptr<clients::engine> engine;
     clients::leader_follower waiters;
-    io::time_point last_look{};
-    // Sentinels announce changes at any time. And calls that fail at once would never read that a node is back.
-    const bool looks_regularly = engine->uses_sentinel() || engine->settings().when_down == down_policy::fail;
+    io::time_point next_look{};  // at the events of the loop, even if calls never pause
     clients::extension_slot extension;
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -74,6 +75,8 @@ class node_events {
     [[nodiscard]] virtual bool needed(const connection& c) const noexcept = 0;
     /// Whether there is a connection to the node that is ready and not suspected.
     [[nodiscard]] virtual bool answers(routing::node_id node) const noexcept = 0;
+    /// See topology_updater::objection_to().
+    [[nodiscard]] virtual std::optional<error> objection_to(routing::node_id node, std::string_view run_id) = 0;
 
     /// A connection is being made for a command, although the last attempt has failed.
     virtual void connects_again(const connection& c) = 0;

@@ -27,6 +27,7 @@ class sentinel_queries::sentinel_query final {
     /// Requires !under_way().
     void ask(io::time_point deadline, std::uint64_t round) {
         round_ = round;
+        asked_at_ = io::clock::now();
         report_ = {};
         problem_.clear();
         refusal_.reset();
@@ -126,6 +127,7 @@ class sentinel_queries::sentinel_query final {
         try {
             of_.reader_.told({.sentinel = sentinel_,
                               .round = round_,
+                              .asked_at = asked_at_,
                               .report = std::move(report_),
                               .problem = problem_,
                               .refusal = refusal_,
@@ -145,6 +147,7 @@ class sentinel_queries::sentinel_query final {
     std::string problem_;
     std::optional<error> refusal_;
     std::array<routing::question_record, std::size(topology::sentinel_questions)> records_;
+    io::time_point asked_at_{};
     io::time_point deadline_{};
     bool is_one_by_one_ = false;      // one of the questions may end the connection
     connection_mark old_connection_;  // was ready before the queries

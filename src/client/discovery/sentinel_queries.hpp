@@ -24,6 +24,7 @@ class engine;
 struct sentinel_answer {
     endpoint sentinel;
     std::uint64_t round = 0;  ///< in which the queries were sent
+    io::time_point asked_at = {};
     topology::sentinel_report report = {};
     std::string problem = {};           ///< empty: all answers have arrived, and `report` is valid
     std::optional<error> refusal = {};  ///< the sentinel's error reply, if that is the problem

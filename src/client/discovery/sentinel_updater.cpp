@@ -1,6 +1,7 @@
 #include "client/discovery/sentinel_updater.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "client/engine/engine.hpp"
@@ -106,6 +107,7 @@ void sentinel_updater::start(io::time_point now) {
     ++round_;
     if (now - last_start_ > deaf_period / 2) first_recent_round_ = round_;
     pace_.asked();
+    writes_.asked(now);
     refusal_.reset();
     has_silent_ = false;
     engine_.topology().refresh_started();
@@ -175,6 +177,7 @@ void sentinel_updater::told(sentinel_answer answer) {
         answer.problem = discovery_.roster().objection(answer.sentinel, answer.report.id, answer.report.peers);
     }
     if (answer.problem.empty()) {
+        writes_.told(answer, now);
         another = discovery_.found() && answer.report.primary != discovery_.found()->primary;
         news = discovery_.answered(answer.sentinel, std::move(answer.report), now);
         for (const endpoint& other : discovery_.take_called_in()) ask(other, now);
@@ -227,7 +230,7 @@ void sentinel_updater::advance(io::time_point now) {
             give_up(now);
             break;
     }
-    if (step.what != what::give_up) check_name(now);
+    if (step.what != what::give_up && !stopped_ && knows_primary_by_name()) engine_.timers().add(name_check_, now);
     unanswered_ = step.what == what::give_up && !discovery_.may_pass();
     // Only now: subscriptions that have just left the old primary had to know when it was confirmed.
     engine_.router().set_confirmed_at(discovery_.confirmed_at());
@@ -320,7 +323,7 @@ void sentinel_updater::adopt() {
     }
     writes_.found(found.primary, found.epoch, io::clock::now());
     engine_.topology().changed();
-    writes_.release_if_over(io::clock::now());
+    writes_.release_if_over();
     unadopted_ = false;
 }
 
@@ -380,42 +383,30 @@ bool sentinel_updater::knows_primary_by_name() const {
     return primary != routing::no_node && !io::stream::address_of(engine_.router().at(primary));
 }
 
-void sentinel_updater::connected(const connection& c) {
-    const std::string& run_id = c.greeting().run_id();
-    if (run_id.empty() || !knows_primary_by_name()) return;
-    const auto now = io::clock::now();
-    if (discovery_.run_ids().doubt(run_id)) ask_again(std::max({earliest_, name_check_.pace.due(), now}), now);
+std::optional<error> sentinel_updater::objection_to(routing::node_id node, std::string_view run_id) {
+    const auto& found = discovery_.found();
+    const auto is_other = [&](const endpoint& at) {
+        return engine_.router().named(at) == node && discovery_.is_other_server(at, run_id);
+    };
+    const bool is_candidate = std::ranges::any_of(verifying_ | std::views::keys, is_other);
+    if (!is_candidate && !(found && is_other(found->primary))) return std::nullopt;
+    const error why{errc::cannot_connect,
+                    "the server has another run ID than the primary that the sentinels monitor: its host name is "
+                    "outdated, or it has restarted in the last 10 s"};
+    engine_.report().tell(
+        &observer::happened,
+        {.name = "wrong_node", .level = log_level::warning, .node = &engine_.router().at(node), .why = &why});
+    return why;
 }
 
-void sentinel_updater::check_name(io::time_point now) {
-    if (stopped_ || !knows_primary_by_name()) return;
-    engine_.timers().add(name_check_, std::max(name_check_.pace.due(), now));
-}
-
-void sentinel_updater::leave_other_servers(io::time_point now) {
+// The name may have moved on while the server of an open connection still runs.
+void sentinel_updater::leave_other_servers() {
+    if (!knows_primary_by_name()) return;
     const routing::node_id primary = engine_.router().primary(0);
-    const error why{errc::client_closed, "the name has led to another server than the one that the sentinels monitor"};
-    const bool is_named = knows_primary_by_name();  // The primary may have changed since check_name().
-    bool has_doubt = false;
-    bool has_left = false;
-    leave_server(engine_, primary, why, [&](const connection& c) {
-        if (!is_named) return false;
-        const bool leaves = discovery_.run_ids().rule_out(c.greeting().run_id(), c.ready_at());
-        has_doubt = has_doubt || discovery_.run_ids().doubt(c.greeting().run_id());
-        has_left = has_left || leaves;
-        return leaves;
-    });
-    if (has_left) {
-        engine_.report().tell(
-            &observer::happened,
-            {.name = "wrong_node", .level = log_level::warning, .node = &engine_.router().at(primary), .why = &why});
-    }
-    if (has_doubt) {
-        name_check_.pace.doubted(now);
-        ask_again(name_check_.pace.due(), now);
-    } else {
-        name_check_.pace = {};
-    }
+    leave_server(
+        engine_, primary,
+        error{errc::client_closed, "the name has led to another server than the one that the sentinels monitor"},
+        [&](const connection& c) { return objection_to(primary, c.greeting().run_id()).has_value(); });
 }
 
 // --- sentinels as nodes ----------------------------------------------------------------------------------------------
@@ -434,6 +425,7 @@ void sentinel_updater::gone(routing::node_id node) {
 void sentinel_updater::deaf() {
     const auto now = io::clock::now();
     engine_.router().age().may_have_missed_announcement(now);
+    writes_.may_have_missed_announcement();
     want(now, routing::no_node);
 }
 

@@ -40,7 +40,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void hint(io::time_point now) override;
     [[nodiscard]] bool asks(routing::node_id node) const noexcept override;
     [[nodiscard]] bool linked(routing::node_id replica) const override;
-    void connected(const connection& c) override;
+    [[nodiscard]] std::optional<error> objection_to(routing::node_id node, std::string_view run_id) override;
     void gone(routing::node_id node) override;
     void heard(routing::node_id from, reply_view push) override;
     [[nodiscard]] topology::left_out_nodes left_out() const override { return discovery_.left_out(); }
@@ -57,11 +57,10 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     // Connections are closed by a timer, since a round may end while a reply on one of them is being read.
     struct name_check final : timed {
         explicit name_check(sentinel_updater& k) noexcept : updater{k} {}
-        void on_due(io::time_point now) noexcept override {
-            updater.carry_out([&] { updater.leave_other_servers(now); });
+        void on_due(io::time_point /*now*/) noexcept override {
+            updater.carry_out([&] { updater.leave_other_servers(); });
         }
         sentinel_updater& updater;
-        topology::run_id_pace pace;
     };
 
     // Runs one step of a round. If there is no memory for it, another round starts soon.
@@ -90,8 +89,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void deaf() override;
     void forget_unlisted();
     [[nodiscard]] bool knows_primary_by_name() const;
-    void check_name(io::time_point now);
-    void leave_other_servers(io::time_point now);
+    void leave_other_servers();
     void expect_switch(const endpoint& told_by, io::time_point now);
     void hold(std::uint64_t round, io::time_point until);
     void end_hold();

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "client/connection/timer_queue.hpp"
+#include "client/discovery/sentinel_queries.hpp"
 #include "routing/node_id.hpp"
 #include "topology/failover_wait.hpp"
 #include "topology/sentinel_event.hpp"
@@ -18,20 +19,27 @@ class write_hold final : private timed {
     explicit write_hold(engine& e) noexcept : engine_{e} {}
 
     void announced(const topology::sentinel_event& event, io::time_point now);
+    void may_have_missed_announcement() noexcept { wait_.may_have_missed_announcement(); }
+    /// A round of questions begins.
+    void asked(io::time_point now) noexcept;
+    /// Requires that the answer has a report.
+    void told(const sentinel_answer& answer, io::time_point now);
     /// The router has this primary now. Writes that wait stay until release_if_over().
     void found(const endpoint& primary, std::uint64_t epoch, io::time_point now);
     /// After a failover, the connections to the old primary must have been closed.
-    void release_if_over(io::time_point now) noexcept;
+    void release_if_over() noexcept;
     void stop() noexcept { timer_queue::remove(*this); }
 
   private:
     void hold_if_due(io::time_point now);
     void mark(routing::node_id leaving) noexcept;
-    void on_due(io::time_point now) noexcept override { release_if_over(now); }
+    void on_due(io::time_point now) override;
 
     engine& engine_;
     topology::failover_wait wait_;
     routing::node_id leaving_ = routing::no_node;
+    io::time_point next_question_{};
+    io::time_point stuck_at_{};  // max(): it has been reported
 };
 
 }  // namespace valkeyxx::clients

@@ -20,15 +20,22 @@ bool holds_writes(client& c) {
            done.error().text().find("for an announced failover") != std::string::npos;
 }
 
-TEST(real_election, holds_writes_for_a_while_if_its_sentinel_dies) {
+TEST(real_election, holds_writes_until_its_sentinel_has_died) {
     sentinel_set servers{{.sentinels = 1, .replicas = 1, .down_after = 10s}};
     servers.wait();
     // The failover hangs.
+    servers.sentinel(0).admin()({"SENTINEL", "SET", "mymaster", "failover-timeout", "180000"});
     servers.server(1).admin()({"ACL", "SETUSER", "default", "-slaveof", "-replicaof"});
     client c{with_usual_timers(config_for(servers))};
     c.execute(commands::incr("k"));
     servers.begin_failover(0);
     poll_until("writes to wait", [&] { return holds_writes(c); });
+    // Longer than the client waits for a leader that does not confirm its failover.
+    const auto late = c.try_execute(commands::incr("k").within(4500ms));
+    EXPECT_TRUE(!late && !late.error().may_have_run());
+    client newcomer{with_usual_timers(config_for(servers))};
+    newcomer.execute(commands::get("k"));
+    EXPECT_TRUE(holds_writes(newcomer));
     servers.sentinel(0).kill9();
     EXPECT_EQ(c.execute(commands::incr("k").confirmed_by(1).within(30s)), 2);
 }

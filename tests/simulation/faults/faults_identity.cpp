@@ -8,6 +8,7 @@ bool faults::switch_primary() {
     if (world_.settings.sentinels != 0) {
         using enum sentinel_group::outcome;
         if (world_.random.percent(70)) return world_.sentinels.fail_over(promotion);
+        if (world_.random.percent(30)) return world_.sentinels.fail_over(late_promotion);
         return world_.sentinels.fail_over(world_.random.percent(50) ? abort : silence);
     }
     node* const n = running_replica();

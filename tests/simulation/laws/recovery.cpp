@@ -27,10 +27,9 @@ bool was_last_at_neighbour(const call_record& r) {
     return r.blocks() && !r.seen.empty() && r.seen.back().foreign;
 }
 
-// A client notices within 10 s that the address of a primary which sentinels report by name has another server.
-bool must_have_noticed(const stage& s, const call_record& r) {
-    if (!s.plan.has_sentinels() || !s.plan.servers.host_names) return false;
-    return s.history.during(all_nodes, r.started - 10s, r.started) == 0;
+// Sentinels tell the run ID of their primary, which the client compares if it knows that server by a host name.
+bool can_tell_servers_apart(const stage& s) {
+    return s.plan.is_cluster() || (s.plan.has_sentinels() && s.plan.servers.host_names);
 }
 
 class examination {
@@ -207,7 +206,7 @@ void check_deployment(stage& s) {
             continue;
         if (is_in_url) {
             s.found.except(excuse::url_leads_there);
-        } else if (!s.plan.is_cluster() && !must_have_noticed(s, r)) {
+        } else if (!can_tell_servers_apart(s)) {
             s.found.except(excuse::no_node_ids);
         } else {
             s.violates(symptom::other_deployment, r, "it has run in another deployment");

@@ -4,13 +4,14 @@
 #include "scenarios/support/scenario.hpp"
 #include "servers/scripts.hpp"
 
+#include <valkeyxx/observer.hpp>
 #include <valkeyxx/sentinel_link.hpp>
 
 namespace valkeyxx::scenarios::sentinel_election_test {
 namespace {
 
-constexpr auto longest_wait = 3s;
-constexpr auto time_to_notice = 50ms;  // so often a busy synchronous client reads what sentinels have sent
+constexpr auto patience = 3s;         // with a leader that does not answer
+constexpr auto time_to_notice = 1ms;  // so often a busy synchronous client reads what sentinels have sent
 
 template <class Client>
 bool holds_writes(Client& c) {
@@ -28,7 +29,6 @@ struct election {
     void announce_to(Client& c) {
         call(c, get("k")).value();
         leader.announce_election();
-        heard = now() + round_trip / 2;
         pass(round_trip + time_to_notice);
         EXPECT_TRUE(holds_writes(c));
     }
@@ -42,11 +42,10 @@ struct election {
     server& old = servers.primary();
     server& next = servers.replica();
     scripted_sentinel& leader = servers.sentinel(0);
-    virtual_time heard{};
 };
 
 SCENARIO_FOR(election, sends_each_kind_of_write_to_the_new_primary, const char* options, "", "repeat=exactly_once",
-             "max_retries=0", "read_from=prefer_replica") {
+             "max_retries=0", "read_from=prefer_replica", "when_down=fail") {
     async_client c{servers.settings(options)};
     announce_to(c);
     std::vector<pending<result<value>>> writes;
@@ -197,22 +196,102 @@ SCENARIO(election, leaves_room_for_reads) {
     EXPECT_EQ(ending_of(writes.back().get()), "queue_full, not run");
 }
 
-SCENARIO(election, that_is_repeated_does_not_keep_writes_from_the_primary) {
-    async_client c{servers.settings()};
+struct errors_in_log : observer {
+    void happened(const client_event& what) override {
+        if (what.level == log_level::error) names.emplace_back(what.name);
+    }
+    std::vector<std::string> names;
+};
+
+SCENARIO_FOR(election, that_is_stuck_stops_writes_until_its_end_and_is_an_error, client_kind kind, synchronous,
+             asynchronous) {
+    const auto log = std::make_shared<errors_in_log>();
+    config settings = servers.settings();
+    settings.watcher = log;
+    either_client c{kind, settings};
     announce_to(c);
+    const int questions = leader.questions();
+    for (int i = 0; i < 12; ++i) ASSERT_EQ(ending_of(call(c, incr("k"))), "timed_out, not run");
+    EXPECT_LE(leader.questions() - questions, 75);
+    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
+    EXPECT_EQ(log->names, std::vector<std::string>{"failover_stuck"});
     const auto write = start(c, incr("k"));
-    for (; !write.has_ended(); pass(50ms)) leader.announce_election();
+    pass(4s);
+    promote();
     EXPECT_EQ(write.get().value(), 1);
-    EXPECT_EQ(old.times_of("INCR").at(0), heard + longest_wait + round_trip / 2);
-    EXPECT_FALSE(holds_writes(c));
+    EXPECT_TRUE(old.written_keys().empty());
 }
 
-SCENARIO(election, holds_nothing_with_when_down_fail) {
-    client c{servers.settings("when_down=fail")};
-    c.connect();
+SCENARIO(election, that_is_stuck_keeps_ten_thousand_writes_in_their_order) {
+    async_client c{servers.settings("command_timeout=30s")};
+    announce_to(c);
+    std::vector<pending_number> writes;
+    for (int i = 0; i < 10'000; ++i) writes.push_back(start(c, incr("k")));
+    pass(20s);
+    promote();
+    for (std::size_t i = 0; i < writes.size(); ++i) ASSERT_EQ(writes[i].get().value(), i + 1);
+    EXPECT_TRUE(old.written_keys().empty());
+}
+
+SCENARIO(election, outlasts_the_pauses_of_a_synchronous_client) {
+    client c{servers.settings()};
+    announce_to(c);
+    for (int i = 0; i < 10; ++i) {
+        pass(20s);
+        if (i % 2 == 0) leader.connections.close();
+        ASSERT_EQ(ending_of(c.try_execute(incr("k").within(50ms))), "timed_out, not run");
+    }
+}
+
+SCENARIO_FOR(election, ends_when_its_leader_has_been_unreachable_for_three_seconds, bool crashes, true, false) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    pass(10s);
+    crashes ? leader.crash() : leader.stop();
+    const auto write = start(c, incr("k"));
+    EXPECT_EQ(write.get().value(), 1);
+    EXPECT_GE(write.took(), patience);
+    EXPECT_LE(write.took(), patience + (crashes ? 500ms : 1500ms));
+}
+
+SCENARIO(election, ends_although_its_abort_is_not_announced) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    leader.end_failover_unannounced();
+    EXPECT_LE(start(c, incr("k")).took(), 1500ms);
+    EXPECT_EQ(old.value_of("k"), "1");
+}
+
+SCENARIO(election, lasts_for_a_user_who_may_not_ask_about_it_until_an_announcement_may_be_lost) {
+    leader.hide_state();
+    async_client c{servers.settings()};
+    announce_to(c);
+    pass(20s);
+    EXPECT_TRUE(holds_writes(c));
+    leader.connections.close();
+    EXPECT_EQ(call(c, incr("k")).value(), 1);
+}
+
+SCENARIO_FOR(election, is_found_by_a_client_that_starts_during_it, const char* options, "", "protocol=2",
+             "sentinel_events=no") {
     leader.announce_election();
-    for (int i = 1; i <= 100; ++i) ASSERT_EQ(start(c, incr("k")).took(), round_trip);
-    EXPECT_EQ(old.value_of("k"), "100");
+    client c{servers.settings(options)};
+    const auto write = start(c, incr("k"));
+    pass(3500ms);
+    promote();
+    EXPECT_EQ(write.get().value(), 1);
+    EXPECT_TRUE(old.written_keys().empty());
+}
+
+SCENARIO(election, lets_writes_fail_at_once_with_when_down_fail_if_the_primary_is_dead) {
+    async_client c{servers.settings("when_down=fail")};
+    announce_to(c);
+    old.crash();
+    pass(10ms);
+    EXPECT_EQ(ending_of(call(c, get("k"))), "cannot_connect, not run");
+    const auto write = start(c, incr("k"));
+    EXPECT_EQ(ending_of(write.get()), "cannot_connect, not run");
+    EXPECT_EQ(write.took(), 0ms);
 }
 
 }  // namespace

@@ -220,7 +220,7 @@ struct outdated_name : sentinel_outdated {
     }
 };
 
-SCENARIO_FOR(outdated_name, is_left_by_calls, client_kind kind, synchronous, asynchronous) {
+SCENARIO_FOR(outdated_name, gets_no_calls, client_kind kind, synchronous, asynchronous) {
     either_client c{kind, servers.settings()};
     call(c, set("k", "1")).value();
     lead_elsewhere();
@@ -230,12 +230,12 @@ SCENARIO_FOR(outdated_name, is_left_by_calls, client_kind kind, synchronous, asy
         call(c, set("apart", std::to_string(i)).apart()).value();
         pass(1s);
     }
-    EXPECT_NE(next.value_of("k"), "");
+    EXPECT_EQ(next.count_of("SET"), 0);
     EXPECT_EQ(old.value_of("k"), "5");
     EXPECT_EQ(old.value_of("apart"), "5");
 }
 
-SCENARIO(outdated_name, is_left_by_a_command_that_blocks) {
+SCENARIO(outdated_name, gets_no_command_that_blocks) {
     async_client c{servers.settings()};
     call(c, set("k", "1")).value();
     lead_elsewhere();
@@ -243,10 +243,10 @@ SCENARIO(outdated_name, is_left_by_a_command_that_blocks) {
     servers.world().nodes.publish_names_after(1s);
     old.run({"RPUSH", "jobs", "job"});
     EXPECT_EQ(ending_of(popped.get()), "ok");
-    EXPECT_LT(popped.took(), 10s);
+    EXPECT_EQ(next.count_of("BLPOP"), 0);
 }
 
-SCENARIO_FOR(outdated_name, is_left_by_a_subscriber, const char* options, "", "protocol=2") {
+SCENARIO_FOR(outdated_name, gets_no_subscriber, const char* options, "", "protocol=2") {
     async_client c{servers.settings(options)};
     async_subscriber feed = c.subscriber();
     feed.subscribe("news");
@@ -255,11 +255,11 @@ SCENARIO_FOR(outdated_name, is_left_by_a_subscriber, const char* options, "", "p
     old.forget_commands();
     servers.world().nodes.publish_names_after(1s);
     pass(5s);
-    EXPECT_NE(next.count_of("SUBSCRIBE"), 0);
+    EXPECT_EQ(next.count_of("SUBSCRIBE"), 0);
     EXPECT_EQ(old.count_of("SUBSCRIBE"), 1);
 }
 
-SCENARIO(outdated_name, is_left_by_confirmed_writes) {
+SCENARIO(outdated_name, gets_no_confirmed_writes) {
     async_client c{servers.settings("confirmed_by=1")};
     call(c, set("k", "1")).value();
     lead_elsewhere();
@@ -268,19 +268,35 @@ SCENARIO(outdated_name, is_left_by_confirmed_writes) {
         start(c, set("k", std::to_string(i)).within(500ms));
         pass(1s);
     }
-    EXPECT_NE(next.value_of("k"), "1");
+    EXPECT_EQ(next.count_of("SET"), 0);
     EXPECT_EQ(old.value_of("k"), "5");
 }
 
-SCENARIO(outdated_name, costs_few_connections_if_it_lasts) {
+SCENARIO(outdated_name, gets_no_call_of_a_new_client_and_is_named_in_the_error) {
+    lead_elsewhere();
+    client c{servers.settings()};
+    const auto done = c.try_execute(set("k", "2"));
+    ASSERT_FALSE(done.has_value());
+    EXPECT_FALSE(done.error().may_have_run());
+    EXPECT_TRUE(done.error().text().contains("its host name is outdated")) << done.error().text();
+    EXPECT_EQ(next.count_of("SET"), 0);
+}
+
+SCENARIO(outdated_name, costs_about_one_connection_a_second_if_it_lasts) {
     async_client c{servers.settings()};
     call(c, set("k", "1")).value();
     lead_elsewhere();
-    for (int i = 0; i < 600; ++i) {
-        call(c, set("k", "2")).value();
-        pass(200ms);
-    }
-    EXPECT_LT(next.connections.accepted(), 20);
+    for (int i = 0; i < 24; ++i) ASSERT_EQ(ending_of(call(c, set("k", "2"))), "timed_out, not run");
+    EXPECT_LT(next.connections.accepted(), 24 * 5 + 40);
+}
+
+SCENARIO(outdated_name, is_not_assumed_for_a_primary_that_has_restarted) {
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    old.crash();
+    old.restart();
+    pass(200ms);
+    EXPECT_EQ(ending_of(call(c, set("k", "2").within(500ms))), "ok");
 }
 
 }  // namespace

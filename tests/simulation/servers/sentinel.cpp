@@ -51,6 +51,7 @@ void sentinel::become(process p) {
     const process before = std::exchange(state_, p);
     world_.log([&] { return name() + (runs() ? " runs" : p == process::down ? " has crashed" : " is stopped"); });
     if (p == process::down) {
+        leads_ = false;
         for (const auto& l : std::exchange(links_, {})) l->close_by_server();
     } else if (runs() && before != process::up) {
         answered_.assign(answered_.size(), scheduler::now());
@@ -81,10 +82,12 @@ std::string sentinel::subject_of(const node& server) const {
 }
 
 void sentinel::announce_election() {
+    leads_ = true;
     announce("+elected-leader", subject_of(world_.nodes.at(known_.primary)));
 }
 
 void sentinel::announce_abort() {
+    leads_ = false;
     announce("-failover-abort-no-good-slave", subject_of(world_.nodes.at(known_.primary)));
 }
 
@@ -94,7 +97,7 @@ void sentinel::announce_promotion(const node& replica) {
 
 void sentinel::believe(const configuration& newer) {
     known_ = newer;
-    misses_primary_ = false;
+    misses_primary_ = leads_ = false;
     answered_[static_cast<std::size_t>(newer.primary)] = scheduler::now();
 }
 
@@ -181,6 +184,8 @@ void sentinel::answer_sentinel(int protocol, const std::vector<std::string_view>
         reply::bulk(out, std::to_string(known_.at.port));
     } else if (!known) {
         reply::error(out, "ERR No such master with that name");
+    } else if (question == "MASTER" && !tells_state_) {
+        reply::error(out, "NOPERM User default has no permissions to run the 'sentinel|master' command");
     } else if (question == "MASTER") {
         describe_primary(protocol, out);
     } else if (question == "REPLICAS" || question == "SLAVES") {
@@ -195,12 +200,13 @@ void sentinel::answer_sentinel(int protocol, const std::vector<std::string_view>
 void sentinel::describe_primary(int protocol, std::string& out) const {
     const auto in_ms = [](duration d) { return std::to_string(d / std::chrono::milliseconds{1}); };
     const std::size_t peers = world_.sentinels.all().size();
+    const std::string flags = misses_primary_ ? "s_down,master" : "master";
     write_fields(out, protocol,
                  {{"name", service_name},
                   {"ip", host_of(known_.primary, known_.at)},
                   {"port", std::to_string(known_.at.port)},
                   {"runid", world_.nodes.at(known_.primary).run_id()},
-                  {"flags", misses_primary_ ? "s_down,master" : "master"},
+                  {"flags", leads_ ? flags + ",failover_in_progress" : flags},
                   {"last-ok-ping-reply", in_ms(scheduler::now() - answered_[static_cast<std::size_t>(known_.primary)])},
                   {"down-after-milliseconds", in_ms(world_.settings.node_timeout)},
                   {"config-epoch", std::to_string(known_.epoch)},

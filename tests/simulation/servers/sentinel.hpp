@@ -40,8 +40,12 @@ class sentinel final : public listener {
     void become(process p);
     /// Pings the servers, and announces changes.
     void look();
+    /// From now on it reports that it leads a failover, until that ends or it gets a newer configuration.
     void announce_election();
     void announce_abort();
+    void end_failover_unannounced() noexcept { leads_ = false; }
+    /// Users may not run SENTINEL MASTER.
+    void hide_state() noexcept { tells_state_ = false; }
     /// Announces the failover that it leads; the configuration changes with adopt().
     void announce_promotion(const node& replica);
     void adopt(const configuration& newer);
@@ -77,6 +81,8 @@ class sentinel final : public listener {
     std::vector<time_point> answered_;  // by server
     std::vector<bool> down_;
     bool misses_primary_ = false;
+    bool leads_ = false;
+    bool tells_state_ = true;
     mutable int questions_ = 0;
     std::vector<std::shared_ptr<link>> links_;
 };

@@ -78,7 +78,8 @@ bool sentinel_group::fail_over(outcome planned) {
     has_leader_ = true;
     (*leader)->announce_election();
     constexpr duration longest_tick = std::chrono::milliseconds{100};
-    world_.time.after(world_.random.between(longest_tick, 2 * longest_tick),
+    const duration least = planned == outcome::late_promotion ? 30 * longest_tick : longest_tick;
+    world_.time.after(world_.random.between(least, 2 * least),
                       [this, by = leader->get(), planned] { end_failover(*by, planned); });
     return true;
 }
@@ -95,8 +96,8 @@ node* sentinel_group::best_replica() const {
 
 void sentinel_group::end_failover(sentinel& leader, outcome planned) {
     has_leader_ = false;
-    if (!leader.runs() || planned == outcome::silence) return;
-    node* const best = planned == outcome::promotion ? best_replica() : nullptr;
+    if (!leader.runs() || planned == outcome::silence) return leader.end_failover_unannounced();
+    node* const best = planned != outcome::abort ? best_replica() : nullptr;
     if (best == nullptr || !world_.nodes.promote(*best, false)) return leader.announce_abort();
     best->drop_clients();  // with REPLICAOF, a sentinel sends CLIENT KILL
     newest_ = {.primary = best->index(), .at = best->at, .epoch = newest_.epoch + 1};

@@ -23,9 +23,9 @@ class sentinel_group {
     /// All know the last failover, and none misses the primary.
     [[nodiscard]] bool agreed() const noexcept;
 
-    enum class outcome : std::uint8_t { promotion, abort, silence };
-    /// A sentinel that runs announces its election, and promotes the best replica two ticks of its timer later. False:
-    /// there is no such sentinel or replica, or one has_leader().
+    enum class outcome : std::uint8_t { promotion, late_promotion, abort, silence };
+    /// A sentinel that runs announces its election, and promotes the best replica two ticks of its timer later, or
+    /// after some seconds. False: there is no such sentinel or replica, or one has_leader().
     bool fail_over(outcome planned = outcome::promotion);
     [[nodiscard]] bool has_leader() const noexcept { return has_leader_; }
     /// All end. New ones start at other addresses, with other IDs and epoch 0, and are told of the primary.

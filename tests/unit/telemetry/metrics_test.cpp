@@ -130,7 +130,7 @@ TEST(metrics, are_there_with_0_before_the_first_event) {
     for (const char* name :
          {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited", "found_done",
           "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable", "node_healthy", "wrong_node",
-          "deployment_replaced"}) {
+          "deployment_replaced", "failover_stuck"}) {
         expect_0("valkeyxx_events_total", "10.0.0.2:6379", name);
     }
     expect_0("valkeyxx_events_total", "none", "cache_not_shared");

@@ -12,90 +12,146 @@ using namespace std::chrono_literals;
 struct wait_for_failover : ::testing::Test {
     wait_for_failover() { wait.found(old, 1); }
 
+    [[nodiscard]] bool waits() const { return wait.leader() != nullptr; }
+    [[nodiscard]] static sentinel_report naming(const endpoint& primary, std::uint64_t epoch = 1) {
+        sentinel_report says{.primary = primary};
+        says.state.address = primary;
+        says.state.epoch = epoch;
+        return says;
+    }
+    [[nodiscard]] sentinel_report leading() const {
+        sentinel_report says = naming(old);
+        says.leads_failover = true;
+        return says;
+    }
+    // One question, with the answer of this sentinel, and the looks of the next second.
+    void ask(const endpoint& sentinel, const sentinel_report& says) {
+        wait.asked(now);
+        wait.reported(sentinel, says, now, now);
+        for (const auto end = now + 1s; now < end;) wait.look(now += failover_wait::between_looks);
+    }
+
     endpoint old{.host = "old", .port = 6379};
     endpoint next{.host = "next", .port = 6379};
     endpoint leader{.host = "leader", .port = 26379};
     endpoint other{.host = "other", .port = 26379};
-    failover_wait::time_point start{1h};
+    failover_wait::time_point now{1h};
     failover_wait wait;
 };
 
-TEST_F(wait_for_failover, lasts_three_seconds_although_the_old_primary_is_confirmed) {
-    EXPECT_LE(wait.until(), start);
-    wait.elected(leader, old, start);
-    wait.found(old, 1);
-    EXPECT_EQ(wait.until(), start + 3s);
+TEST_F(wait_for_failover, lasts_as_long_as_the_leader_reports_it) {
+    EXPECT_FALSE(waits());
+    wait.elected(leader, old, now);
+    for (int i = 0; i < 200; ++i) {
+        ask(leader, leading());
+        wait.reported(other, naming(old), now, now);
+        wait.found(old, 1);
+        ASSERT_TRUE(waits());
+    }
+    ask(leader, naming(old));
+    EXPECT_FALSE(waits());
 }
 
-TEST_F(wait_for_failover, ends_with_a_new_primary_which_has_the_whole_time_again) {
-    wait.elected(leader, old, start);
+TEST_F(wait_for_failover, begins_with_a_report_also_before_the_first_primary_is_found) {
+    wait = {};
+    ask(leader, leading());
+    EXPECT_FALSE(waits());
+    wait.found(old, 1);
+    EXPECT_TRUE(waits());
+}
+
+TEST_F(wait_for_failover, does_not_end_with_an_answer_from_before_the_election) {
+    wait.elected(leader, old, now);
+    wait.reported(leader, naming(old), now - 1ms, now);
+    EXPECT_TRUE(waits());
+}
+
+TEST_F(wait_for_failover, ends_three_seconds_after_the_first_question_that_the_leader_leaves_unanswered) {
+    wait.elected(leader, old, now);
+    for (int i = 0; i < 3; ++i) {
+        ASSERT_TRUE(waits());
+        ask(other, naming(old));
+    }
+    EXPECT_FALSE(waits());
+}
+
+TEST_F(wait_for_failover, does_not_end_by_a_pause_of_the_client) {
+    wait.elected(leader, old, now);
+    wait.asked(now);
+    wait.look(now + 1h);
+    EXPECT_TRUE(waits());
+}
+
+TEST_F(wait_for_failover, outlasts_its_leader_while_another_sentinel_of_the_service_names_a_successor) {
+    wait.elected(leader, old, now);
+    sentinel_report says = naming(next, 2);
+    says.replicas.emplace_back().address = old;
+    for (int i = 0; i < 10; ++i) ask(other, says);
+    EXPECT_TRUE(waits());
+    for (int i = 0; i < 3; ++i) ask(other, naming(next, 2));  // of another deployment
+    EXPECT_FALSE(waits());
+}
+
+TEST_F(wait_for_failover, lasts_from_the_promotion_until_the_new_primary_is_found) {
+    wait.elected(leader, old, now);
+    sentinel_report says = leading();
+    says.primary = next;
+    for (int i = 0; i < 10; ++i) ask(leader, says);
+    EXPECT_TRUE(waits());
     wait.found(next, 2);
-    EXPECT_LE(wait.until(), start);
-    wait.elected(leader, next, start + 1s);
-    EXPECT_EQ(wait.until(), start + 4s);
+    ask(leader, says);
+    EXPECT_FALSE(waits());
+}
+
+TEST_F(wait_for_failover, rests_on_announcements_if_the_leader_hides_its_state) {
+    const sentinel_report says{.primary = old, .tells_state = false};
+    wait.elected(leader, old, now);
+    for (int i = 0; i < 10; ++i) ask(leader, says);
+    EXPECT_TRUE(waits());
+    wait.may_have_missed_announcement();
+    for (int i = 0; i < 3; ++i) ask(leader, says);
+    EXPECT_FALSE(waits());
 }
 
 TEST_F(wait_for_failover, ends_if_a_later_failover_has_led_back_to_the_same_server) {
-    wait.elected(leader, old, start);
-    wait.elected(leader, next, start);
+    wait.elected(leader, old, now);
+    wait.elected(leader, next, now);
     wait.found(old, 3);
-    EXPECT_LE(wait.until(), start);
-}
-
-TEST_F(wait_for_failover, ends_only_with_the_abort_of_its_leader_and_leaves_the_rest_for_the_next) {
-    wait.elected(leader, old, start);
-    wait.aborted(other, start + 500ms);
-    EXPECT_EQ(wait.until(), start + 3s);
-    wait.aborted(leader, start + 1s);
-    EXPECT_EQ(wait.until(), start + 1s);
-    wait.elected(other, old, start + 5s);
-    EXPECT_EQ(wait.until(), start + 7s);
+    EXPECT_FALSE(waits());
 }
 
 TEST_F(wait_for_failover, of_two_leaders_ends_when_both_have_given_up) {
-    wait.elected(leader, old, start);
-    wait.elected(other, old, start + 100ms);
-    wait.aborted(leader, start + 1s);
-    EXPECT_EQ(wait.until(), start + 3s);
-    wait.aborted(other, start + 2s);
-    EXPECT_EQ(wait.until(), start + 2s);
+    wait.elected(leader, old, now);
+    wait.elected(other, old, now);
+    wait.aborted(leader);
+    EXPECT_TRUE(waits());
+    wait.aborted(other);
+    EXPECT_FALSE(waits());
 }
 
 TEST_F(wait_for_failover, after_a_pause_is_only_for_the_election_that_is_not_over) {
-    wait.elected(leader, old, start);
+    wait.elected(leader, old, now);
     wait.promoted(leader);
-    wait.elected(other, next, start);
+    wait.elected(other, next, now);
     wait.promoted(other);
-    wait.elected(leader, old, start);
+    wait.elected(leader, old, now);
     failover_wait later = wait;
     wait.found(old, 3);
-    EXPECT_EQ(wait.until(), start + 3s);
+    EXPECT_TRUE(waits());
     later.promoted(leader);
     later.found(next, 4);
-    EXPECT_LE(later.until(), start);
+    EXPECT_EQ(later.leader(), nullptr);
 }
 
-TEST_F(wait_for_failover, is_not_renewed_until_announcements_have_paused) {
-    for (auto after = 0s; after <= 60s; ++after) {
-        wait.elected(leader, old, start + after);
-        EXPECT_EQ(wait.until() > start + after, after < 3s);
-    }
-    wait.elected(leader, old, start + 70s);
-    EXPECT_EQ(wait.until(), start + 73s);
-}
-
-TEST_F(wait_for_failover, of_another_server_begins_only_if_that_turns_out_to_be_the_primary) {
-    wait.elected(leader, next, start);
-    EXPECT_LE(wait.until(), start);
+TEST_F(wait_for_failover, of_another_server_begins_only_if_that_soon_turns_out_to_be_the_primary) {
+    wait.elected(leader, next, now);
+    EXPECT_FALSE(waits());
+    failover_wait later = wait;
     wait.found(next, 2);
-    EXPECT_EQ(wait.until(), start + 3s);
-}
-
-TEST_F(wait_for_failover, of_another_server_is_forgotten_after_its_abort) {
-    wait.elected(leader, next, start);
-    wait.aborted(leader, start);
-    wait.found(next, 2);
-    EXPECT_LE(wait.until(), start);
+    EXPECT_TRUE(waits());
+    later.asked(now + 1min);
+    later.found(next, 2);
+    EXPECT_EQ(later.leader(), nullptr);
 }
 
 }  // namespace

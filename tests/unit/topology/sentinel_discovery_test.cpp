@@ -60,6 +60,30 @@ TEST_F(discovery, of_one_sentinel_is_what_it_says_once_the_role_is_verified) {
     EXPECT_EQ(one.next(now).what, what::keep) << "nothing new is not verified again";
 }
 
+TEST_F(discovery, tells_another_server_by_the_run_ids_that_any_sentinel_has) {
+    const auto report_with = [](const char* id) {
+        auto says = report_of(a, 0, {foo, bar});
+        says.state.id = id;
+        says.replicas.push_back(replica_at(b));
+        says.replicas.back().id = "replica";
+        return says;
+    };
+    two.begin(now);
+    two.answered(foo, report_with(""), now);
+    EXPECT_FALSE(two.is_other_server(a, "any"));
+    two.answered(bar, report_with("first"), now);
+    EXPECT_TRUE(two.is_other_server(a, "any"));
+    EXPECT_TRUE(two.is_other_server(b, "any"));
+    EXPECT_FALSE(two.is_other_server(a, "first") || two.is_other_server(a, "") || two.is_other_server(b, "replica"));
+    two.role_told(a, role::primary);
+    ASSERT_EQ(two.next(now).what, what::adopt);
+
+    two.begin(now);
+    EXPECT_TRUE(two.is_other_server(a, "restarted")) << "the last result holds during a round";
+    two.answered(foo, report_with("restarted"), now);
+    EXPECT_FALSE(two.is_other_server(a, "restarted"));
+}
+
 TEST_F(discovery, gives_up_on_a_service_that_nobody_watches) {
     two.begin(now);
     auto unknown = report_of(a, 0);

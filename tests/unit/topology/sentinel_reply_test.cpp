@@ -37,15 +37,15 @@ bool readable(sentinel_question q, const std::string& wire) {
     return read_answer(q, reply_from(wire), into).has_value();
 }
 
-TEST(sentinel_reply, tells_how_old_the_run_id_is) {
-    const auto age_of = [](const std::string& text) {
+TEST(sentinel_reply, tells_of_a_failover_only_after_the_election) {
+    const auto leads = [](const std::string& flags, const std::string& stage) {
         const auto state =
-            flat({{"ip", "127.0.0.1"}, {"port", "6379"}, {"flags", "master"}, {"info-refresh", text}}, '*');
-        return read(sentinel_question::state, state).info_age;
+            flat({{"ip", "127.0.0.1"}, {"port", "6379"}, {"flags", flags}, {"failover-state", stage}}, '*');
+        return read(sentinel_question::state, state).leads_failover;
     };
-    EXPECT_EQ(age_of("2500"), 2500ms);
-    EXPECT_EQ(age_of("-1"), 0ms);
-    EXPECT_EQ(age_of("9223372036854775807"), 1h);
+    EXPECT_FALSE(leads("master", ""));
+    EXPECT_FALSE(leads("master,failover_in_progress", "wait_start"));
+    EXPECT_TRUE(leads("master,failover_in_progress", "wait_promotion"));
 }
 
 TEST(sentinel_reply, is_read_the_same_in_both_protocols) {

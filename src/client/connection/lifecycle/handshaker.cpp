@@ -84,6 +84,17 @@ bool handshaker::checks_name() const {
            !io::stream::address_of(owner_.at());
 }
 
+// A busy server does not tell its run ID. It gets only probes, among which is SCRIPT KILL.
+std::optional<error> handshaker::objection_to_run_id() const {
+    if (!checks_name() || !handshake_->plan().with_info || handshake_->hides_run_id()) return std::nullopt;
+    if (!handshake_->run_id().empty())
+        return context_.node_listener().objection_to(owner_.node(), handshake_->run_id());
+    if (owner_.is_for_probes()) return std::nullopt;
+    return error{{.code = errc::cannot_connect,
+                  .text = "BUSY (the server is too busy to tell its run ID, by which the client checks its host name)",
+                  .server_code = "BUSY"}};
+}
+
 // Connections that can carry writes need it, and those that ask about them. That holds in a cluster, too: a node keeps
 // its ID when it restarts, but uses the same IDs for connections again.
 protocol::run_id_wish handshaker::wish_for_run_id() const {
@@ -142,6 +153,10 @@ bool handshaker::handshake_reply(reply_view reply) {
             if (const auto round = handshake_->pending()) send(*round);
             break;
         case protocol::handshake::status::done:
+            if (const auto why = objection_to_run_id()) {
+                owner_.refused(*why);
+                break;
+            }
             stage_ = stage::none;
             return true;
         case protocol::handshake::status::failed:

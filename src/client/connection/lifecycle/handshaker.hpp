@@ -95,6 +95,7 @@ class handshaker final : private protocol::membership {
     // Whether the node is a primary that sentinels know by a host name.
     [[nodiscard]] bool checks_name() const;
     [[nodiscard]] protocol::run_id_wish wish_for_run_id() const;
+    [[nodiscard]] std::optional<error> objection_to_run_id() const;
     void keep_run_id(io::time_point now);
     void send(const protocol::handshake::round& round);
     [[nodiscard]] error refusal(const error& why) const;

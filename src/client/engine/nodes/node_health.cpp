@@ -236,6 +236,10 @@ bool node_health::answers(routing::node_id node) const noexcept {
     return engine_.nodes().answers(node);
 }
 
+std::optional<error> node_health::objection_to(routing::node_id node, std::string_view run_id) {
+    return engine_.updater().objection_to(node, run_id);
+}
+
 void node_health::met_other_cluster(const connection& c, const topology::cluster_identity& its) {
     engine_.updater().met_other_cluster(c.node(), its);
 }

@@ -37,6 +37,7 @@ class node_health final : public node_events {
     // These concern other parts of the engine.
     [[nodiscard]] bool needed(const connection& c) const noexcept override;
     [[nodiscard]] bool answers(routing::node_id node) const noexcept override;
+    [[nodiscard]] std::optional<error> objection_to(routing::node_id node, std::string_view run_id) override;
     void met_other_cluster(const connection& c, const topology::cluster_identity& its) override;
     void publishes(const connection& c) override;
     void shared_ended(const connection& c) noexcept override;

@@ -97,7 +97,9 @@ void leader_follower::serve() {
     int handlers = 0;
     while (handlers < most_loop_handlers && engine_.loop().poll_one() != 0) ++handlers;
     // Whether there were handlers says nothing: Asio also counts the events of sockets that the watch serves.
-    loop_pause_ = asked ? shortest_loop_pause : std::min(2 * loop_pause_, longest_loop_pause);
+    // The announcements of sentinels may arrive there.
+    loop_pause_ =
+        asked || engine_.uses_sentinel() ? shortest_loop_pause : std::min(2 * loop_pause_, longest_loop_pause);
     loop_due_ = handlers == most_loop_handlers ? io::time_point{} : now + loop_pause_;
 }
 

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -63,6 +64,10 @@ class topology_updater {
     virtual void disconnected(routing::node_id /*node*/) {}
     /// The address of the node has led to this cluster, which is not the client's.
     virtual void met_other_cluster(routing::node_id /*node*/, const topology::cluster_identity& /*its*/) {}
+    /// Why a server with this run ID cannot be the one that the host name of the node stands for; nullopt: it can.
+    [[nodiscard]] virtual std::optional<error> objection_to(routing::node_id /*node*/, std::string_view /*run_id*/) {
+        return std::nullopt;
+    }
     /// A connection to a primary is ready, or answers again.
     virtual void connected(const connection& /*c*/) {}
     /// The single server has refused a user's request with REDIRECT or READONLY.

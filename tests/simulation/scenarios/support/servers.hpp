@@ -128,6 +128,8 @@ class scripted_sentinel {
     void name(const server& primary);
     void announce_election() { sentinel_.announce_election(); }
     void announce_abort() { sentinel_.announce_abort(); }
+    void end_failover_unannounced() { sentinel_.end_failover_unannounced(); }
+    void hide_state() { sentinel_.hide_state(); }
     void announce_promotion(const server& replica) { sentinel_.announce_promotion(replica.node()); }
     /// How often it has told a client where the primary is.
     [[nodiscard]] int questions() const { return sentinel_.questions(); }
