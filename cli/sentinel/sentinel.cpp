@@ -25,6 +25,7 @@
 #include "cli/options/subcommand.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
+#include "cli/sentinel/coordination.hpp"
 #include "cli/sentinel/unsynced_successor.hpp"
 
 namespace valkeyxx::cli::sentinel {
@@ -35,7 +36,7 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr auto longest_failover = 60s;
-constexpr std::chrono::milliseconds longest_successor_check = 5s;
+constexpr std::chrono::milliseconds longest_check = 5s;
 
 // One line: "primary 10.0.0.1:6379, replicas 10.0.0.2:6379 10.0.0.3:6379".
 std::string line_of(const shard_map& map, bool json) {
@@ -131,6 +132,19 @@ void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& pri
     }
 }
 
+// Says on stderr why not, if the sentinel offers it.
+bool can_coordinate(valkeyxx::sentinel& sentinels, const endpoint& primary, config settings,
+                    std::chrono::milliseconds limit) {
+    const time_limit time{limit};
+    settings.database = 0;
+    node_link link{settings, primary};
+    const coordination found = find_coordination(
+        settings.service, [&](const question& words) { return sentinels.try_execute(raw(words).within(time.left())); },
+        [&](const question& words) { return link.run(raw(words).within(time.left())); });
+    if (!found.obstacle.empty()) complain("this failover is not coordinated, so it can lose writes: " + found.obstacle);
+    return found.is_possible;
+}
+
 // Waits until another node than `old` is the primary.
 class successor_watch final : public observer {
   public:
@@ -191,7 +205,7 @@ subcommand::subcommand(CLI::App& program)
     watch_ = app_.add_subcommand("watch", "Print primary and replicas after each change, until Ctrl-C");
     failover_ = app_.add_subcommand("failover", "Start a failover, and print the address of the new primary");
     failover_->add_flag("--coordinated", coordinated_,
-                        "Let the primary pause writes until a replica has them all (Valkey 9)");
+                        "Never fall back to a failover that is not coordinated (Valkey 9)");
     failover_->add_flag("--force", force_, "Start it even if a replica that has never synchronized may be promoted");
     for (auto* one : {primary_, replicas_, watch_, failover_}) {
         connection_.add_host(*one);
@@ -265,9 +279,11 @@ int subcommand::failover() const {
     watched.watcher = both(how.watcher, successor);
     async_client follower{watched};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
-    if (!force_) require_synced_successor(sentinels, primary, how, std::min(longest_successor_check, limit.left() / 4));
+    if (!force_) require_synced_successor(sentinels, primary, how, std::min(longest_check, limit.left() / 4));
+    const bool coordinates =
+        coordinated_ || can_coordinate(sentinels, primary, how, std::min(longest_check, limit.left() / 4));
     auto start =
-        coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
+        coordinates ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());
     sentinels.execute(start);
     const auto now = successor->wait(limit.end());

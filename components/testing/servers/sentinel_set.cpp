@@ -60,7 +60,9 @@ sentinel_set::sentinel_set(sentinel_options options) : options_(std::move(option
 }
 
 server_options sentinel_set::base(bool sentinel) {
-    server_options o{.bind = options_.bind, .password = sentinel ? options_.sentinel_password : options_.password};
+    server_options o{.bind = options_.bind,
+                     .password = sentinel ? options_.sentinel_password : options_.password,
+                     .program = options_.program};
     if (options_.tls) {
         o.tls_port = next_port();
         o.extra = options_.tls(o.tls_port, sentinel);

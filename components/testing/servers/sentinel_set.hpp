@@ -33,6 +33,7 @@ struct sentinel_options {
     bool proxies = false;    ///< each server and sentinel announces the port of a fault_proxy before it; not with `tls`
     link_filters filters{};  ///< of the proxies
     std::uint16_t first_port = 0;  ///< the client_port() of sentinel 0; the others and the servers follow. 0: free ones
+    std::string program{};         ///< as server_options::program, for all of them
 };
 
 /// Starts the primary when made; wait() starts the rest in the order that does not lose time (a third of a second in
