@@ -68,6 +68,11 @@ void cluster_updater::relies_on(routing::node_id node, topology::reliance how) {
     cut_off_.relies_on(uses_all ? routing::no_node : node, how);
 }
 
+// A former primary knows its successor.
+void cluster_updater::listens_at_replica(const connection& link) {
+    if (engine_.router().is_primary(link.node())) want(io::clock::now(), link.node());
+}
+
 void cluster_updater::break_off() noexcept {
     importers_.cancel();
     policy_.done();

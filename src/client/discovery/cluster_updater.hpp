@@ -46,6 +46,7 @@ class cluster_updater final : public node_watching_updater, private timed {
         url_.met_other_cluster(node, its);
     }
     void relies_on(routing::node_id node, topology::reliance how) override;
+    void listens_at_replica(const connection& link) override;
 
   private:
     // One node that a refresh asks.

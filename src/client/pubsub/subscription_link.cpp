@@ -82,8 +82,15 @@ void subscription_link::on_life() noexcept {
     silent_ = false;
 }
 
+// A primary that hands over to its replica tells its subscribers nothing. HELLO shows that, and is a sign of life, too.
 void subscription_link::on_ping_due() {
-    if (ready()) ping();
+    if (!ready()) return;
+    const engine& e = hub_.owner();
+    if (e.layout() == detail::layout::cluster && connection_->protocol() == 3 && e.router().is_primary(node_)) {
+        ask_for_role();
+    } else {
+        ping();
+    }
 }
 
 void subscription_link::on_silence() noexcept {
