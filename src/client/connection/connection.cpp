@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <functional>
 #include <limits>
 #include <new>
 #include <optional>
@@ -12,6 +13,7 @@
 
 #include "base/brief_error.hpp"
 #include "io/stream.hpp"
+#include "routing/nodes/unidentified_node.hpp"
 #include "routing/reads/replica_rule.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -97,6 +99,7 @@ void connection::enqueue(request& r, bool asking) {
     r.route.asking = asking;
     if (r.waited.reason == wait_reason::none)
         r.waited.reason = suspected() ? wait_reason::earlier : wait_reason::connection;
+    if (queue_.is_parked_only(parked_by::identity)) return ask_first();
     // Connects without the usual delay for the updater, which limits its own queries and needs current answers, and for
     // the exclusive_pool, which limits its own connections.
     if (state_ != state::idle) return;
@@ -171,7 +174,54 @@ void connection::write_or_hold(request& r) {
 
 void connection::unpark(parked_by reason) {
     queue_.unpark(reason);
-    if (state_ == state::ready && !queue_.is_parked()) write_queued();
+    if (state_ == state::ready) go_on_with_queue();
+}
+
+void connection::go_on_with_queue() {
+    if (!queue_.is_parked()) {
+        write_queued();
+    } else if (queue_.is_parked_only(parked_by::identity) && !queue_.empty()) {
+        ask_first();
+    }
+}
+
+void connection::first_reply(reply_view reply) {
+    if (handshake_.is_unidentified() && !handshake_.identify(reply)) return;
+    record_.answered_first();
+    liveness_.answered_first();
+    if (handshake_.is_unidentified()) return pass_on_refusal(reply.text());
+    const bool was_withheld = queue_.is_parked(parked_by::identity);
+    const auto before = generation();
+    queue_.unpark(parked_by::identity);
+    unpark(parked_by::question);
+    if (was_withheld && before == generation()) pushes_.tell_ready();
+}
+
+// The node may be foreign, and be ready for commands by the time that they arrive. So they are not sent, and
+// wait or fail as after a refusal of their own. Those that come later cause another question.
+void connection::pass_on_refusal(std::string_view text) {
+    const auto passes = [](const request& r) {
+        return !r.is_from_user() || routing::is_for_busy_node(r.facts(), r.route.pinned != routing::no_node);
+    };
+    const auto self = shared_from_this();
+    const auto before = generation();
+    const std::string refusal{text};  // The input buffer ends with the connection.
+    queue_.park(parked_by::identity);
+    for (request* const r : queue_.take_all_and_reserve()) {
+        if (passes(*r)) {
+            queue_.add(*r);
+            continue;
+        }
+        r->move_to(request::place::nowhere);
+        limit_.leave(r->wire_size());
+        context_.request_listener().turned_away(*r, refusal);
+    }
+    if (before != generation()) return;
+    queue_.unpark(parked_by::question);
+    if (!queue_.is_parked_only(parked_by::identity) || queue_.any_of(std::not_fn(passes))) return go_on_with_queue();
+    queue_.unpark(parked_by::identity);
+    write_queued();
+    if (before == generation()) queue_.park(parked_by::identity);
 }
 
 void connection::give_back(const error& why) {
@@ -429,6 +479,7 @@ void connection::became_ready() {
     ++context_.counters().connects;
     if (context_.is_synchronous()) socket_.allow_blocking();
     const protocol::handshake& done = handshake_.accept(record_.ready_at());
+    if (handshake_.is_unidentified()) queue_.park(parked_by::identity);
     record_.tell_ready();
     if (wants_tracking()) tracking_.begin(done);
     handshake_.finish();
@@ -437,8 +488,12 @@ void connection::became_ready() {
     if (reading() && !exclusive_ && is_unfit_replica()) {
         give_back(base::brief_error(errc::client_closed, "the replica was not checked since it has been connected"));
     }
-    if (!queue_.is_parked()) write_queued();
-    pushes_.tell_ready();
+    go_on_with_queue();
+    if (!handshake_.is_unidentified()) {
+        pushes_.tell_ready();
+    } else if (has_listener()) {  // It is told when the node has answered: see first_reply().
+        ask_first();
+    }
     context_.exclusive_listener().connect_over(node_);
 }
 

@@ -498,6 +498,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Writes the requests that wait, unless there is another reason.
     void unpark(parked_by reason);
+    /// Writes the queued requests if they may go, or asks the question for which they wait. Requires ready().
+    void go_on_with_queue();
+    /// The reply to ask_first().
+    void first_reply(reply_view reply);
+    void pass_on_refusal(std::string_view text);
     /// Reads what has arrived, and waits for more.
     void on_readable();
     /// Requires request_queue::awaits_replies(), and that all replies have arrived.

@@ -248,10 +248,7 @@ inline void connection::take(reply_view reply) {
             return;
         }
         case protocol::entry_kind::sign:
-            if (handshake_.is_unidentified() && !handshake_.identify(reply)) return;
-            record_.answered_first();
-            liveness_.answered_first();
-            unpark(parked_by::question);
+            first_reply(reply);
             return;
         case protocol::entry_kind::asking:
             return;  // if ASKING was refused, so is the command after it

@@ -215,7 +215,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     node_id_ = handshake_->node_id();
     keep_run_id(now);
     is_anonymous_ = handshake_->is_anonymous();
-    is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
+    is_unidentified_ = handshake_->is_unidentified();
     at_replica_ = handshake_->at_replica();
     if (at_replica_) context_.node_listener().at_replica(owner_);
     if (handshake_->in_cluster() && context_.layout() == detail::layout::one_server &&

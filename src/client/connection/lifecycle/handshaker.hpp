@@ -72,8 +72,8 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
     /// The connection has been idle for long, and its node may have changed clusters meanwhile.
     void review_identity() noexcept;
-    /// The node was too busy to say to which cluster it belongs, or has said it long ago. It is asked again before
-    /// commands are sent.
+    /// The node was too busy to say to which cluster it belongs, or has said it long ago. It gets no commands of
+    /// users until it has answered.
     [[nodiscard]] bool is_unidentified() const noexcept { return is_unidentified_; }
     /// The answer to that question. False: the connection was closed.
     [[nodiscard]] bool identify(reply_view slots);

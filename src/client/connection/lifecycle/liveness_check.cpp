@@ -165,7 +165,12 @@ void liveness_check::ping(io::time_point now) {
     // After a pause, messages are read first. A write would discard those that a peer has sent before it left.
     has_delayed_ping_ = is_late && !has_delayed_ping_;
     ping_at_ = now + (has_delayed_ping_ ? between_pings() / 2 : between_pings());
-    if (!has_delayed_ping_ && !owner_.paused() && !suspected()) pushes_.listener().on_ping_due();
+    if (has_delayed_ping_ || owner_.paused() || suspected()) return;
+    if (!handshake_.is_unidentified()) {
+        pushes_.listener().on_ping_due();
+    } else if (mux_.empty()) {
+        ask_first();
+    }
 }
 
 void liveness_check::look(io::time_point now) {
@@ -188,7 +193,6 @@ void liveness_check::look(io::time_point now) {
     if (mux_.empty()) return rest(now);
     if (found == protocol::liveness::finding::silent) return silent(now, now - planned);
     if (owner_.exclusive()) return;
-    if (handshake_.is_unidentified()) owner_.ask_if_unchecked(now);
     look_at_queue(now);
     if (!owner_.has_listener() && handshake_.may_get_more()) queue_.park(parked_by::greeting);
 }

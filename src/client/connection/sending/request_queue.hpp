@@ -11,7 +11,7 @@
 namespace valkeyxx::clients {
 
 /// Reasons why requests wait although the connection is ready.
-enum class parked_by : std::uint8_t {
+enum class parked_by : std::uint16_t {
     owner = 1,            ///< connection::park()
     transaction = 2,      ///< the first transaction is in progress: see transaction_writer
     renewal = 4,          ///< connection::renew()
@@ -20,6 +20,7 @@ enum class parked_by : std::uint8_t {
     last_reply = 32,      ///< the server is about to close the connection
     silence = 64,         ///< see protocol::liveness::holds_back()
     lone_question = 128,  ///< a question is sent alone: see routing::question_memory
+    identity = 256,       ///< the node has been too busy to say to which cluster it belongs
 };
 
 /// Each request knows its index, in request::position.
@@ -54,9 +55,10 @@ class request_queue {
     [[nodiscard]] std::vector<request*> take_all_and_reserve();
 
     void park(parked_by reason) noexcept { parked_ |= bit(reason); }
-    void unpark(parked_by reason) noexcept { parked_ &= static_cast<std::uint8_t>(~bit(reason)); }
+    void unpark(parked_by reason) noexcept { parked_ &= static_cast<std::uint16_t>(~bit(reason)); }
     [[nodiscard]] bool is_parked() const noexcept { return parked_ != 0; }
     [[nodiscard]] bool is_parked(parked_by reason) const noexcept { return (parked_ & bit(reason)) != 0; }
+    [[nodiscard]] bool is_parked_only(parked_by reason) const noexcept { return parked_ == bit(reason); }
     /// Whether the connection is to be closed when all replies have arrived.
     [[nodiscard]] bool awaits_replacement() const noexcept {
         return (parked_ & (bit(parked_by::renewal) | bit(parked_by::greeting) | bit(parked_by::last_reply))) != 0;
@@ -71,13 +73,13 @@ class request_queue {
     void reset() noexcept { parked_ &= bit(parked_by::owner); }
 
   private:
-    static constexpr std::uint8_t bit(parked_by reason) noexcept { return static_cast<std::uint8_t>(reason); }
+    static constexpr std::uint16_t bit(parked_by reason) noexcept { return static_cast<std::uint16_t>(reason); }
     void close_gaps() noexcept;
 
     std::vector<request*> requests_;  // null: given up; the last one is not null
     std::size_t backlog_ = 0;         // how many of them are users' commands
     std::size_t questions_ = 0;       // and how many are the client's own
-    std::uint8_t parked_ = 0;
+    std::uint16_t parked_ = 0;
 };
 
 }  // namespace valkeyxx::clients

@@ -15,6 +15,7 @@
 #include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
+#include "routing/nodes/unidentified_node.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -141,6 +142,22 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
 } catch (const std::bad_alloc&) {
     engine_.order().may_have_run(r);
     engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
+}
+
+void request_recovery::turned_away(request& r, std::string_view text) noexcept try {
+    const routing::node_id from = r.wire.on->node();
+    const routing::sequel then =
+        routing::after_refusal(r.route.attempt, describe_reply(r, text), engine_.router(), engine_.policy_for(r));
+    r.route.last_error = resp::read_server_error(text);
+    ++engine_.tally(from).errors;
+    engine_.gate().rejected(r, from, then.said.kind, then.next);
+    if (!keeps_its_place(r, then)) return;
+    if (then.next.act == routing::action::finish)
+        return engine_.fail(r, routing::node_not_identified(*r.route.last_error), executed::no);
+    report(r, then, from);
+    engine_.dispatcher().perform(r, then.next);
+} catch (const std::bad_alloc&) {
+    engine_.no_memory(r, executed::no);
 }
 
 // The server behind the proxy may still run the command, after later ones. So it is not sent again.

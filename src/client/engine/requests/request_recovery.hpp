@@ -19,6 +19,7 @@ class request_recovery final : public request_events {
 
     void track(request& r, connection& on, std::uint64_t position) noexcept override;
     void rejected(request& r, std::string_view text) noexcept override;
+    void turned_away(request& r, std::string_view text) noexcept override;
     bool has_overtaken(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool loses_reply(request& r, reply_view reply) noexcept override;
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
