@@ -28,7 +28,6 @@ error with_tls_advice(const error& why, const config& settings) {
 }
 
 void report_failed_contact(observer& to, const endpoint& node, const error& why) {
-    if (why.which() == errc::authentication_failed) to.authentication_failed(node, why);
     to.disconnected(node, why);
     if (to.wants_commands() && !why.command().empty()) {
         to.command_ended({.name = why.command(), .node = &node, .why = &why});

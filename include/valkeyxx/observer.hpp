@@ -93,6 +93,8 @@ struct ended_command {
     /// How many such commands have ended. Above 1 only for observers with takes_groups(): then commands of a pipeline,
     /// or parts of a split command, that were answered together are reported together.
     std::size_t count = 1;
+    /// Of a command that has failed: it changes nothing, so it does not matter whether it has run.
+    bool only_reads = false;
 };
 
 /// An event of a subscription. Reported once, even if several subscribers share the subscription.
@@ -100,14 +102,14 @@ struct subscription_event {
     message_kind what = message_kind::subscribed;  ///< or unsubscribed, refused, gap_began, gap
     channel_kind kind = channel_kind::channel;
     std::string_view name;           ///< the channel or pattern; it may be secret or contain the name of a key
-    const endpoint* node = nullptr;  ///< the node of the subscription; nullptr: none
+    const endpoint* node = nullptr;  ///< the node of the subscription, or at which it is missing; nullptr: none
 };
 
 enum class log_level : std::uint8_t {
     debug,    ///< single redirects and retries, connections that were closed on purpose
     info,     ///< new connections, changes of the topology
     warning,  ///< problems that the client handles: lost connections, nodes that do not respond
-    error,    ///< problems that affect callers: failed commands, slots that are not served
+    error,    ///< problems that affect callers: failed commands, refused credentials, shards that stay down
 };
 
 /// An event without a function of its own in `observer`. docs/observing.md lists the names.

@@ -65,7 +65,7 @@ std::string_view to_string(node_role role) noexcept;
 enum class node_state : std::uint8_t {
     healthy,      ///< nothing is known to be wrong, also if the client has not used it
     slow,         ///< it answers too late, or has been silent for config::suspect_after
-    refusing,     ///< it refuses commands for the moment: LOADING, CLUSTERDOWN, NOREPLICAS and the like
+    refusing,     ///< it refuses commands for the moment (LOADING, CLUSTERDOWN and the like), or the credentials
     unreachable,  ///< the last attempt to connect has failed, and no connection for commands is open
 };
 

@@ -1,14 +1,16 @@
 #include "routing/layout_rule.hpp"
 
+#include "base/refused_login.hpp"
 #include "routing/own_queries.hpp"
 #include "topology/cluster_reply.hpp"
 
 namespace valkeyxx::routing {
 
 error no_answer_of_seed(const endpoint& seed, const std::string& problem) {
-    return {errc::timed_out, "not sent, since " + seed.text() +
-                                 " has not said within the deadline whether it is a node of a cluster" +
-                                 (problem.empty() ? "" : "; the last error was: " + problem)};
+    const error late{errc::timed_out, "not sent, since " + seed.text() +
+                                          " has not said within the deadline whether it is a node of a cluster" +
+                                          (problem.empty() ? "" : "; the last error was: " + problem)};
+    return base::naming_refused_login(late, &late);
 }
 
 bool is_unanswered(const error& why) noexcept {

@@ -5,6 +5,7 @@
 #include <new>
 #include <vector>
 
+#include "base/refused_login.hpp"
 #include "resp/encoder.hpp"
 #include "routing/retry/redirect.hpp"
 
@@ -71,11 +72,10 @@ query_outcome outcome_of(const result<reply_view>& answer) noexcept {
 }
 
 query_outcome outcome_of(const error& why) noexcept try {
+    if (base::is_refused_login(why)) return query_outcome::shut_out;
     switch (why.which()) {
         case errc::access_denied:
             return query_outcome::denied;
-        case errc::authentication_failed:
-            return query_outcome::shut_out;
         case errc::server_error:
             if (is_lost_by_proxy(why.text())) return query_outcome::unreachable;
             return may_answer_later(why) ? query_outcome::busy : query_outcome::unsupported;

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/refused_login.hpp"
 #include "telemetry/log_limiter.hpp"
 #include "telemetry/reported_change.hpp"
 #include "telemetry/tallies.hpp"
@@ -84,6 +85,7 @@ void log_observer::connected(const endpoint& node, int protocol) {
 }
 
 void log_observer::disconnected(const endpoint& node, const error& why) {
+    if (base::is_refused_login(why)) return authentication_failed(node, why);
     const auto kind = telemetry::kind_of(why);
     state_->tell(why == errc::client_closed ? log_level::debug : log_level::warning, "disconnected",
                  node.text() + " " + kind, {{"node", node.text()}, {"kind", kind}, {"reason", why.text()}});

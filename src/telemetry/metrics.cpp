@@ -6,6 +6,7 @@
 
 #include "base/node_condition.hpp"
 #include "base/read_counts.hpp"
+#include "base/refused_login.hpp"
 #include "telemetry/exposition.hpp"
 #include "telemetry/reported_change.hpp"
 #include "telemetry/tallies.hpp"
@@ -129,8 +130,8 @@ void metrics::disconnected(const endpoint& node, const error& why) {
     if (why == errc::client_closed) return;  // closed on purpose
     const std::lock_guard lock{state_->mutex};
     ++state_->nodes.of(node).disconnects;
-    const auto code = why.server_code();  // even if the next attempt may use a better password
-    if (code == "WRONGPASS" || code == "NOAUTH") ++state_->nodes.of(node).authentication_failures;
+    // After NOPERM, the credentials are right.
+    if (base::is_refused_login(why) && why.server_code() != "NOPERM") ++state_->nodes.of(node).authentication_failures;
 }
 
 void metrics::closed(const endpoint& node) {
@@ -173,7 +174,7 @@ void metrics::command_ended(const ended_command& what) {
     tally.durations[static_cast<std::size_t>(what.what)].add(what.took, what.count);
     if (what.why == nullptr || what.of == scope::part) return;  // errors count once, for the whole command
     tally.errors.add(telemetry::kind_of(*what.why));
-    if (what.why->executed() == executed::unknown) ++state_->may_have_run;
+    if (what.why->executed() == executed::unknown && !what.only_reads) ++state_->may_have_run;
 }
 
 void metrics::unverified(const endpoint& node) {
@@ -333,7 +334,7 @@ void metrics::state::write_commands(exposition& out) const {
             for (const auto& [kind, count] : t.errors.all()) out.sample({{"node", node}, {"kind", kind}}, count);
         });
         out.family("valkeyxx_errors_may_have_run_total", "counter",
-                   "Of the errors, those that do not tell whether the command took effect.");
+                   "Of the errors, those that do not tell whether the command took effect. Reads have no effect.");
         out.sample({}, may_have_run);
     }
     out.family("valkeyxx_redirects_total", "counter", "Redirects followed.");

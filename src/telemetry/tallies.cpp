@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/refused_login.hpp"
+
 namespace valkeyxx::telemetry {
 namespace {
 
@@ -17,7 +19,7 @@ void begin_counters(node_tally& of_node) {
     for (const auto* const event :
          {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited", "found_done",
           "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable", "node_healthy", "wrong_node",
-          "deployment_replaced"}) {
+          "deployment_replaced", "shard_down"}) {
         of_node.events.add(event, 0);
     }
     for (const errc code : {errc::timed_out, errc::connection_lost, errc::cannot_connect}) {
@@ -94,7 +96,7 @@ void node_tallies::forget(std::chrono::steady_clock::time_point now, std::chrono
 }
 
 std::string kind_of(const error& why) {
-    std::string kind{to_string(why.which())};
+    std::string kind{to_string(base::is_refused_login(why) ? errc::authentication_failed : why.which())};
     if (why.which() != errc::server_error) return kind;
     const auto code = why.server_code();
     return kind.append(":").append(is_code(code) ? code : "other");

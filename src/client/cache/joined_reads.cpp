@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/refused_login.hpp"
 #include "client/cache/cache_front.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/reads/key_reach.hpp"
@@ -57,7 +58,8 @@ void joined_reads::ended(const request& first, const error* why) noexcept {
         return;
     }
     g.first = nullptr;
-    g.was_given_up = why != nullptr && (*why == errc::timed_out || *why == errc::cancelled);
+    g.was_given_up =
+        why != nullptr && (*why == errc::timed_out || *why == errc::cancelled || base::awaits_other_credentials(*why));
     ended_.push_back(g);
 }
 

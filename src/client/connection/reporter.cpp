@@ -9,6 +9,7 @@
 #include "features/settings/setting_warnings.hpp"
 #include "routing/procedure.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -19,6 +20,10 @@ command_class class_of(const command_facts& facts) noexcept {
     if (facts.how == handling::script || facts.info->has(command_flags::hash_script)) return command_class::script;
     if (facts.info->has(command_flags::readonly)) return command_class::read;
     return facts.info->has(command_flags::write) ? command_class::write : command_class::other;
+}
+
+bool changes_nothing(const command_facts& facts) noexcept {
+    return routing::only_reads(facts) || class_of(facts) == command_class::read;
 }
 
 // The name of a command that is not in the command table. Without the memory for it, the table's general name is used.
@@ -108,7 +113,8 @@ void reporter::ended(request& r, const error* why) const noexcept {
           .why = why,
           .sends = several ? 0 : r.route.attempt.sends(),
           .took = std::chrono::duration_cast<std::chrono::nanoseconds>(io::clock::now() - r.trace.began),
-          .started = r.trace.started});
+          .started = r.trace.started,
+          .only_reads = why != nullptr && changes_nothing(r.facts())});
 }
 
 void reporter::refused(request& r, const error& why) const noexcept {
@@ -120,7 +126,8 @@ void reporter::refused(request& r, const error& why) const noexcept {
                                     .what = class_of(r.facts()),
                                     .of = r.is_part() ? ended_command::scope::part : ended_command::scope::one,
                                     .why = &why,
-                                    .started = r.trace.started});
+                                    .started = r.trace.started,
+                                    .only_reads = changes_nothing(r.facts())});
 }
 
 void* reporter::started_plain(const command_facts& facts, void* whole) const noexcept {

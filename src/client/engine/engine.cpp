@@ -5,6 +5,7 @@
 
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
+#include "base/refused_login.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "routing/replication/confirmation_rules.hpp"
@@ -14,6 +15,16 @@
 
 namespace valkeyxx::clients {
 namespace {
+
+// What keeps a request that fails with `why` from its node; nullptr: nothing is known.
+const error* obstacle_of(const routing::router& router, const request& r, const error& why) noexcept {
+    const routing::node_id node = r.route.attempt.at();
+    if (node == routing::no_node) return &why;  // It says why there is no topology.
+    const routing::node_status& status = router.status(node);
+    if (status.why() != nullptr) return status.why();
+    // The shared connection may be open with earlier credentials, while the request needs a new one.
+    return status.dialling().failing() && r.route.last_error ? &*r.route.last_error : nullptr;
+}
 
 routing::retry_policy retry_policy_of(const config& c, detail::layout servers) noexcept {
     return {.max_redirects = c.max_redirects,
@@ -68,7 +79,7 @@ void engine::submit_tracked(request& r) noexcept try {
 
 void engine::refuse(request& r, const error& why) noexcept {
     try {
-        refuse_as_is(r, why.with(r.name(), {}, 0, executed::no));
+        refuse_as_is(r, base::naming_refused_login(why).with(r.name(), {}, 0, executed::no));
     } catch (const std::bad_alloc&) {
         refuse_as_is(r, error{{.code = why.which()}});
     }
@@ -117,8 +128,10 @@ void engine::no_memory(request& r, executed ran) noexcept {
 error engine::with_circumstances(const request& r, const error& why, executed ran) const noexcept {
     try {
         const bool sent = r.route.attempt.at() != routing::no_node;
-        return why.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
-                        r.route.attempt.sends(), ran);
+        const bool is_unsent_call = r.is_from_user() && ran == executed::no;
+        const error named = is_unsent_call ? base::naming_refused_login(why, obstacle_of(router(), r, why)) : why;
+        return named.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
+                          r.route.attempt.sends(), ran);
     } catch (const std::bad_alloc&) {
         return error{{.code = why.which(), .executed = ran, .unconfirmed = why.may_have_run()}};
     }

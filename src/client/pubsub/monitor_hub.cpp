@@ -8,6 +8,7 @@
 #include <new>
 #include <utility>
 
+#include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
 #include "features/pubsub/monitored_nodes.hpp"
 #include "resp/encoder.hpp"
@@ -196,6 +197,7 @@ void monitor_hub::line(const monitor_link& by, std::string_view text) {
 
 void monitor_hub::live(const monitor_link& by) noexcept {
     if (paused_) by.on()->pause();
+    if (last_problem_ && base::is_refused_login(*last_problem_)) last_problem_.reset();
     refusals_.erase(by.node());
     tell(gaps_.contains(by.node()) ? message_kind::gap : message_kind::subscribed, by.node());
     gaps_.erase(by.node());

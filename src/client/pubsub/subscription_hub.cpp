@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/server_error.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -428,6 +429,7 @@ void subscription_hub::tell_member(member& m, const subscriptions::notice& n) co
 
 void subscription_hub::ready(subscription_link& by) noexcept {
     if (paused_) by.pause();
+    if (last_problem_ && base::is_refused_login(*last_problem_)) last_problem_.reset();
     attempt([&] {
         subscriptions_.link_ready(by.node(), io::clock::now());
         by.set_sure_since(subscriptions_.sure_since(by.node()));

@@ -166,13 +166,13 @@ void subscriptions::drop_place(item_id id, routing::node_id node) {
 
 // The item is not live any more. If it was not live before, because it is wanted from several nodes and another one was
 // lost, its gap may begin earlier than known so far.
-// @param sure  all messages that its node sent before this time have been read
-void subscriptions::lose(item_id id, time_point sure) {
+// @param sure  all messages that the node sent before this time have been read
+void subscriptions::lose(item_id id, routing::node_id node, time_point sure) {
     item& i = items_[id];
     const time_point begin = std::max(sure - news_may_be_old, i.first_live);
     const bool was_live = std::exchange(i.live, false);
     i.lost_at = was_live ? begin : std::min(i.lost_at, begin);
-    if (was_live && i.wanted()) tell(message_kind::gap_began, id, routing::no_node);
+    if (was_live && i.wanted()) tell(message_kind::gap_began, id, node);
 }
 
 void subscriptions::link_ready(routing::node_id node, time_point now) {
@@ -206,7 +206,7 @@ void subscriptions::link_lost(routing::node_id node, bool alive, time_point now)
             if (p == nullptr) continue;
             const bool confirmed = p->how == standing::confirmed;
             drop_place(id, node);
-            if (confirmed) lose(id, l.sure);
+            if (confirmed) lose(id, node, l.sure);
         }
     }
     if (alive) return;
@@ -254,7 +254,7 @@ bool subscriptions::pushed(routing::node_id node, bool subscribed, channel_kind 
     // still this node, its reply names the new one.
     drop_place(id, node);
     i.dismissed = kind == channel_kind::shard;
-    lose(id, links_[node].sure);
+    lose(id, node, links_[node].sure);
     want_refresh_ = true;
     informed_ = node;
     return true;
@@ -605,17 +605,23 @@ auto subscriptions::known_before_move(item& i, const std::vector<routing::node_i
 void subscriptions::update(item_id id, const std::vector<routing::node_id>& where, const routing::router& routes,
                            time_point now) {
     item& i = items_[id];
-    const bool live =
-        i.wanted() && !where.empty() && std::all_of(where.begin(), where.end(), [&](routing::node_id node) {
-            const place* const p = place_at(i.places, node);
-            return p != nullptr && p->how == standing::confirmed;
-        });
+    const auto unconfirmed = std::ranges::find_if(where, [&](routing::node_id node) {
+        const place* const p = place_at(i.places, node);
+        return p == nullptr || p->how != standing::confirmed;
+    });
+    const bool live = i.wanted() && !where.empty() && unconfirmed == where.end();
+    // A gap is named after the node that the item leaves, or else one at which it is missing.
+    routing::node_id lacking = unconfirmed != where.end() ? *unconfirmed : routing::no_node;
+    if (i.live && i.nodes != where) {
+        const auto left = std::ranges::find_if(i.nodes, [&](auto node) { return !std::ranges::contains(where, node); });
+        if (left != i.nodes.end()) lacking = *left;
+    }
     const auto known = known_before_move(i, where, live, routes);
     const time_point read_until = std::exchange(i.read_until, time_point::max());
     if (!live || known) {
         time_point sure = std::min({now, read_until, known ? *known - longest_answer : now});
         for (const place& p : i.places) sure = std::min(sure, links_[p.node].sure);
-        if (i.live || known || read_until != time_point::max()) lose(id, sure);
+        if (i.live || known || read_until != time_point::max()) lose(id, lacking, sure);
     }
     if (live && !std::exchange(i.live, true)) {
         const bool again = std::exchange(i.was_live, true);

@@ -306,7 +306,7 @@ class subscriptions {
                                                               bool live, const routing::router& routes) const;
     void forget(item_id id);
     void drop_place(item_id id, routing::node_id node);
-    void lose(item_id id, time_point sure);
+    void lose(item_id id, routing::node_id node, time_point sure);
     void later(item_id id, duration first, duration longest, routing::router& routes, time_point now);
     void finished(routing::node_id node);
     void refused(routing::node_id node, std::string_view why, routing::router& routes, time_point now);

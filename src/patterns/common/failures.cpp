@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/refused_login.hpp"
 #include "patterns/common/runner.hpp"
 
 namespace valkeyxx::patterns {
@@ -39,6 +40,8 @@ bool is_outage(const error& why) {
             return true;
         case errc::server_error:
             return is_temporary_refusal(why);
+        case errc::authentication_failed:
+            return base::awaits_other_credentials(why);
         default:
             return false;
     }

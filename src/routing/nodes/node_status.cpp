@@ -2,10 +2,13 @@
 
 #include <utility>
 
+#include "base/refused_login.hpp"
+
 namespace valkeyxx::routing {
 
 node_state node_status::state() const noexcept {
-    if (is_unreachable()) return node_state::unreachable;
+    if (is_unreachable())
+        return base::is_refused_login(dialling_.why()) ? node_state::refusing : node_state::unreachable;
     if (scope_ != refusal_scope::none) return node_state::refusing;
     return open_.silent || limit_.is_overloaded() ? node_state::slow : node_state::healthy;
 }

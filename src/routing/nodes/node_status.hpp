@@ -24,6 +24,7 @@
 
 #include "routing/nodes/in_flight_limit.hpp"
 #include "routing/nodes/node_dialling.hpp"
+#include "routing/nodes/outage_alarm.hpp"
 #include "routing/nodes/refusal.hpp"
 
 #include <valkeyxx/error.hpp>
@@ -127,6 +128,7 @@ class node_status {
     /// Users need the node. This is only noted when it matters: when something is wrong with the node.
     void used(time_point now) noexcept { used_at_ = now; }
     [[nodiscard]] bool is_used_since(time_point since) const noexcept { return used_at_ >= since; }
+    [[nodiscard]] outage_alarm& alarm() noexcept { return alarm_; }
 
   private:
     // `exclusive`: it may block at the server, so that the lack of a refusal is the only result.
@@ -140,6 +142,7 @@ class node_status {
 
     node_dialling dialling_;
     in_flight_limit limit_;
+    outage_alarm alarm_;
     std::optional<error> refusal_;  // the last one
     topology::outage_clock refusals_;
     time_point refused_at_{};

@@ -459,8 +459,8 @@ TEST_F(secret, is_kept_by_the_programs_log_and_metrics) {
             }
         }
     }
-    expect_said("event=disconnected");
-    expect_said("\"event\":\"disconnected\"");
+    expect_said("event=authentication_failed");
+    expect_said("\"event\":\"authentication_failed\"");
     expect_said("ACL SETUSER modifier '...'");
     expect_said("authentication_failed");
 }

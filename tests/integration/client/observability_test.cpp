@@ -47,7 +47,7 @@ class account {
         ++started_;
         if (r) return;
         ++errors_[kind_of(r.error())];
-        if (r.error().may_have_run()) ++may_have_run_;
+        if (r.error().may_have_run() && r.error().command() != "GET") ++may_have_run_;
     }
     std::uint64_t started() const {
         const std::lock_guard lock{mutex_};

@@ -261,6 +261,19 @@ TEST_P(refused, with_somebody_to_ask_is_tried_again_until_the_deadline) {
     EXPECT_TRUE(value.get());
 }
 
+TEST_P(refused, with_somebody_to_ask_is_named_at_the_deadline) {
+    vault v{"ada", "wrong-one"};
+    config c = settings(v.source());
+    client waiting{c};
+    // On a busy machine, the deadline may come before the refusal.
+    poll_until("a call that names the refusal", [&] {
+        const error why = waiting.try_execute(get("k").within(200ms)).error();
+        return why.which() == errc::authentication_failed && why.server_code() == "WRONGPASS";
+    });
+    v.put("ada", "first");
+    EXPECT_TRUE(waiting.try_execute(get("k")));
+}
+
 TEST_P(refused, commands_are_told_apart_from_other_errors_of_the_server) {
     server().admin()(
         {"ACL", "SETUSER", "ada", "reset", "on", ">first", "~open:*", "+@read", "+@connection", "+multi", "+exec"});

@@ -77,7 +77,7 @@ TEST_F(status_of_node, nobody_waits_for_a_node_that_refuses_the_credentials) {
     node.dialling().failed({.began = now, .now = now, .outage = now}, error{errc::authentication_failed, "WRONGPASS"},
                            dice);
     node.review({}, true);
-    EXPECT_EQ(node.state(), node_state::unreachable);
+    EXPECT_EQ(node.state(), node_state::refusing);
     EXPECT_EQ(node.obstacle_for(a_read), obstacle::none);
     EXPECT_FALSE(node.is_probed());
     EXPECT_FALSE(node.is_down());

@@ -215,6 +215,7 @@ TEST(log_observer, has_the_events_of_the_documentation) {
                                  "node_unreachable", "wrong_node", "deployment_replaced", "cluster_not_enabled"}) {
             log.happened({.name = name, .level = log_level::warning, .node = &a, .why = &why});
         }
+        log.happened({.name = "shard_down", .level = log_level::error, .node = &a, .why = &why});
         log.happened({.name = "node_slow", .level = log_level::warning, .node = &a});
         log.happened({.name = "node_healthy", .level = log_level::info, .node = &a});
         log.happened({.name = "found_done", .level = log_level::debug, .node = &a});

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <string>
 
+#include "base/refused_login.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/thrown.hpp"
 #include "unit/telemetry/telemetry_samples.hpp"
@@ -79,6 +80,15 @@ TEST(metrics, parts_count_at_their_nodes_and_only_the_whole_fails) {
     EXPECT_EQ(text.sum("valkeyxx_errors_may_have_run_total"), 1);
 }
 
+TEST(metrics, failed_read_does_not_count_as_may_have_run) {
+    metrics m;
+    const error lost = failure(errc::connection_lost, "reset", executed::unknown);
+    m.command_ended({.name = "XREAD", .what = command_class::blocking, .why = &lost, .only_reads = true});
+    m.command_ended({.name = "BLPOP", .what = command_class::blocking, .why = &lost});
+    EXPECT_EQ(parsed(m).sum("valkeyxx_errors_total"), 2);
+    EXPECT_EQ(parsed(m).sum("valkeyxx_errors_may_have_run_total"), 1);
+}
+
 TEST(metrics, of_what_servers_say_only_codes_become_labels) {
     metrics m;
     const auto fail = [&m](const std::string& says) {
@@ -130,7 +140,7 @@ TEST(metrics, are_there_with_0_before_the_first_event) {
     for (const char* name :
          {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited", "found_done",
           "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable", "node_healthy", "wrong_node",
-          "deployment_replaced"}) {
+          "deployment_replaced", "shard_down"}) {
         expect_0("valkeyxx_events_total", "10.0.0.2:6379", name);
     }
     expect_0("valkeyxx_events_total", "none", "cache_not_shared");
@@ -188,7 +198,7 @@ TEST(metrics, count_connections_topologies_and_subscriptions) {
     m.topology_replaced(first, second);
     m.primary_switched("orders", a, b);
     m.authentication_failed(a, failure(errc::authentication_failed, "WRONGPASS", executed::no));
-    m.disconnected(b, error{{.code = errc::cannot_connect, .text = "refused", .server_code = "WRONGPASS"}});
+    m.disconnected(b, base::refused_login(error{errc::authentication_failed, "WRONGPASS no"}, true));
     m.unverified(b);
     m.not_tracked(b, failure(errc::server_error, "ERR", executed::no));
     m.certificates_not_renewed(failure(errc::invalid_argument, "no key", executed::no));

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/later.hpp"
+#include "base/refused_login.hpp"
 #include "client/api/client_state.hpp"
 #include "client/engine/threads/leader_follower.hpp"
 #include "client/pubsub/subscriber_queue.hpp"
@@ -139,13 +140,15 @@ error not_in_time(clients::subscriber_queue& queue, std::chrono::milliseconds ti
     const auto engine = queue.owner();
     const std::lock_guard lock{engine->mutex()};
     const clients::message_source* const hub = queue.hub();
-    if (what.empty()) what = hub != nullptr ? hub->unready() : "the subscriber is not ready";
+    const bool awaits_readiness = what.empty();
+    if (awaits_readiness) what = hub != nullptr ? hub->unready() : "the subscriber is not ready";
     std::string text{what};
     text += " within " + std::to_string(timeout.count()) + " ms";
     if (hub != nullptr && hub->last_problem()) {
         text += "; the last error was: " + hub->last_problem()->message();
     }
-    return error{errc::timed_out, std::move(text)};
+    const error late{errc::timed_out, std::move(text)};
+    return base::naming_refused_login(late, awaits_readiness ? &late : nullptr);
 }
 
 }  // namespace

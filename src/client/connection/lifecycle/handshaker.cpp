@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/refused_login.hpp"
 #include "client/connection/connection.hpp"
 #include "features/settings/setting_warnings.hpp"
 #include "io/stream.hpp"
@@ -198,12 +199,9 @@ bool handshaker::identify(reply_view slots) {
 error handshaker::refusal(const error& why) const {
     if (why == errc::cannot_connect && !context_.one_shard()) return why;  // the client refuses the node
     const bool may_not = why.which() == errc::access_denied;
-    const bool shut_out = why.which() == errc::authentication_failed || may_not;
-    const bool final =
-        shut_out && (!context_.authentication().asks_for(owner_.node()) || (may_not && owner_.sends_readonly()));
-    return error{{.code = final ? errc::authentication_failed : errc::cannot_connect,
-                  .text = "the server refused the handshake: " + why.text(),
-                  .server_code = std::string{why.server_code()}}};
+    if (why.which() != errc::authentication_failed && !may_not) return base::refused_handshake(why);
+    const bool has_source = context_.authentication().asks_for(owner_.node());
+    return base::refused_login(why, has_source && !(may_not && owner_.sends_readonly()));
 }
 
 const protocol::handshake& handshaker::accept(io::time_point now) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/nodes/successor_rule.hpp"
 
@@ -207,7 +208,8 @@ void node_gate::fail_as_down(request& r, routing::node_id node) {
     status.used(io::clock::now());
     if (waits_for_refresh(r)) return;
     const error* const why = status.why();
-    const bool refuses = status.state() == node_state::refusing && status.refuses() == routing::refusal_scope::keys;
+    const bool refuses = status.state() == node_state::refusing &&
+                         (status.refuses() == routing::refusal_scope::keys || base::is_refused_login(*why));
     const std::string reason =
         refuses || status.state() == node_state::unreachable ? why->text() : "it does not answer";
     engine_.fail(r,
@@ -229,6 +231,7 @@ void node_gate::rejected(request& r, routing::node_id by, routing::rejection kin
         if (status.refused(routing::scope_of(kind, why.text()), routing::retry_needs(kind), why, now)) {
             timer.looks_at_all = true;
         }
+        engine_.health().found_down(by);
         schedule(timer, now);
     } else if (r.at_end.take(on_end::tell_node) && status.has_probe()) {  // it has not shown how the node is doing
         status.pause_probes(status.last_pause(), now);

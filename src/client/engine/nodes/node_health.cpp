@@ -4,6 +4,7 @@
 #include <new>
 
 #include "base/brief_error.hpp"
+#include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "routing/reads/reader_ranking.hpp"
@@ -46,6 +47,7 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
         c->limit().restrict(!status.is_open() || engine_.fences().stands_at(node));
         if (status.limit().applies()) c->measure_latency();
     }
+    if (!status.is_down() && engine_.nodes().answers(node)) status.alarm().end();
     if (!has_changed) return status;
     engine_.gate().changed(node);
     routing::compare_readers(engine_.router(), node);
@@ -60,6 +62,29 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
     return status;
 }
 
+// Refused credentials are reported as such.
+void node_health::found_down(routing::node_id node) noexcept try {
+    if (!engine_.report().active()) return;
+    routing::node_status& status = engine_.router().status(node);
+    if (!may_be_succeeded(node)) return status.alarm().end();
+    const error* const known = status.why();
+    if (!status.is_down() || (known != nullptr && base::is_refused_login(*known))) return;
+    if (!status.alarm().found_down(io::clock::now())) return;
+    // A refusal is the reply to a command of the user, and a script can put any data into it.
+    const bool is_unreachable = status.state() == node_state::unreachable;
+    const bool refuses = status.refuses() == routing::refusal_scope::keys;
+    const error why = is_unreachable ? *known
+                      : refuses      ? error{{.code = known->which(),
+                                              .text = "it refuses commands",
+                                              .server_code = std::string{known->server_code()}}}
+                                     : error{errc::timed_out, "it does not answer"};
+    engine_.report().tell(
+        &observer::happened,
+        {.name = "shard_down", .level = log_level::error, .node = &engine_.router().at(node), .why = &why});
+} catch (const std::bad_alloc&) {
+    // The client works without the event.
+}
+
 void node_health::ended(const connection& c) noexcept {
     // The next connection may lead to a server with other data.
     routing::router& router = engine_.router();
@@ -69,7 +94,7 @@ void node_health::ended(const connection& c) noexcept {
         if (!is_left_out && !router.is_primary(c.node())) router.set_health(c.node(), routing::health::unchecked);
     }
     if (&c == engine_.nodes().shared_connection(c.node())) router.owes_nothing(c.node());
-    review(c.node());
+    if (review(c.node()).state() == node_state::unreachable) found_down(c.node());
 }
 
 void node_health::falls_behind(connection& c, io::clock::duration allowed) {
@@ -123,6 +148,7 @@ void node_health::suspected(const connection& c) {
     const auto now = io::clock::now();
     routing::node_status& status = review(c.node());
     if (c.backlog() != 0 || c.has_listener()) status.used(now);
+    found_down(c.node());
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
     if (shared == &c && engine_.topology().reads_replicas()) engine_.reads().leave(*shared);
     if (c.reading()) return;
@@ -209,6 +235,7 @@ void node_health::may_be_replaced(const connection& c) {
     }
     leave_for_other_node(c);
     if (c.suspected() && !c.reading()) {
+        found_down(c.node());
         node_down(c.node());
     } else {
         engine_.topology().want(routing::no_node);

@@ -14,6 +14,8 @@ class node_health final : public node_events {
     /// Updates the status of the node by what its connections show, and reports a change of its state. The reference is
     /// valid as long as that of router::status().
     routing::node_status& review(routing::node_id node) noexcept;
+    /// An attempt to use the node has failed. Reports a primary that stays down.
+    void found_down(routing::node_id node) noexcept;
     /// A node that users need could not be reached, or is silent.
     void node_down(routing::node_id node);
 
