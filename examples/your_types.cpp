@@ -125,10 +125,10 @@ void list_keys(vk::cluster& cluster) {
 }
 
 void use_a_lock(vk::cluster& cluster) {
-    vk::lock lock{cluster, "invoice-lock", {.lease = 30s}};
+    vk::lock lock{cluster, "invoice-lock"};
     if (lock.acquire(5s)) {  // false: another owner has had it for these 5 s
         std::cout << "writing the invoice\n";
-        lock.release().value();  // throws lock_lost if the lease has ended meanwhile
+        lock.release().value();  // throws lock_lost if the lock was lost meanwhile
     }
 }
 

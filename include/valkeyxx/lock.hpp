@@ -1,6 +1,6 @@
 // A distributed lock: a key that only one client can set.
 //
-//   vk::lock lock{cluster, "reports", {.lease = 10s, .renew = true}};
+//   vk::lock lock{cluster, "reports"};
 //   if (lock.acquire(5s)) {
 //       while (lock.held() && has_work()) work();
 //   }                                       // released
@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -23,20 +24,24 @@ class cancel_source;
 
 struct lock_options {
     /// The time after which the server releases the lock if the owner neither releases nor extends it, for example
-    /// after a crash. At least 1 ms; 0: never.
-    std::chrono::milliseconds lease = std::chrono::seconds{30};
+    /// after a crash. At least 1 ms; 0: never. Not set: 30 s.
+    std::optional<std::chrono::milliseconds> lease = std::nullopt;
     /// The average time between two attempts of acquire().
     std::chrono::milliseconds retry_every{50};
-    /// Starts the lease again whenever a third of it has passed. Requires a lease.
-    bool renew = false;
-    /// So many replicas (at most 30) must have the lock, and each extension, before it counts. If these are all
-    /// replicas of the shard, a failover does not give the lock to a second holder. 0: `config::confirmed_by`.
+    /// Starts the lease again whenever a third of it has passed, until the lock is released or destroyed. Requires a
+    /// lease other than 0. Not set: it does so if `lease` is not set either.
+    std::optional<bool> renew = std::nullopt;
+    /// At least so many replicas (at most 30) must have the lock, and each extension, even if fewer are online. If
+    /// these are all replicas of the shard, no failover gives the lock to a second holder. 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// Each acquisition gets a fencing_number().
     bool fencing = false;
     /// release() publishes a message, and acquire() waits for such a message between its attempts. It wakes
     /// one waiter of each client.
     bool wake_waiters = false;
+    /// The lock, and each extension, counts only when all online replicas have it. Turn it off for a server that
+    /// refuses WAIT or scripts. `confirmed_by` applies in any case.
+    bool wait_for_replicas = true;
 };
 
 /// The functions that `lock` and `async_lock` share. None of them asks the server.
@@ -85,7 +90,7 @@ class lock : public basic_lock {
   public:
     /// Sends nothing. Throws `exception` with `invalid_argument` for invalid options.
     lock(client& c, std::string name, lock_options options = {});
-    /// With this `lock_options::lease`. Example: `lock mine{client, "reports", 10s}`
+    /// With this `lock_options::lease`, which it does not renew. Example: `lock mine{client, "reports", 10s}`
     template <std::convertible_to<std::chrono::milliseconds> Duration>
     lock(client& c, std::string name, const Duration& lease) : lock{c, std::move(name), lock_options{.lease = lease}} {}
     lock(lock&&) noexcept = default;
@@ -106,7 +111,7 @@ class lock : public basic_lock {
     /// `invalid_argument` if it was not acquired or is already released. After any other error, the lock may still
     /// exist on the server, and release() can be called again.
     result<void> release();
-    /// Sets the lease to this time from now, at least 1 ms; with `lock_options::renew`, only if that is later. Errors
+    /// Sets the lease to this time from now, at least 1 ms; if the lock renews itself, only if that is later. Errors
     /// as release(); `invalid_argument` also for less than 1 ms.
     result<void> extend(std::chrono::milliseconds lease);
     /// Adds this time to the rest of the lease. Errors as release(); `lock_lost` also if the lock has no limit.

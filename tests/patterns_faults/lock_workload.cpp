@@ -31,8 +31,12 @@ bool holds_long(const worker& self) {
     return self.number % 4 >= 2;
 }
 
+std::chrono::milliseconds lease_of(const worker& self) {
+    return holds_long(self) ? 6s : 600ms;
+}
+
 lock_options options_of(const worker& self) {
-    return {.lease = holds_long(self) ? 6s : 600ms,
+    return {.lease = lease_of(self),
             .retry_every = 200ms,
             .renew = true,
             .confirmed_by = self.replicas,
@@ -56,7 +60,7 @@ class term {
             if (listens_) self_.log.record("awaits_signal", {which_, mine_.fencing_number()});
             return false;
         }
-        if (std::chrono::microseconds{before - since_} > options_of(self_).lease) self_.log.record("renewed");
+        if (std::chrono::microseconds{before - since_} > lease_of(self_)) self_.log.record("renewed");
         self_.log.record("held", {which_, mine_.fencing_number(), since_, before});
         return --steps_ > 0 && !self_.stop.cancelled();
     }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 
 #include <valkeyxx/command.hpp>
@@ -22,6 +24,14 @@ class client_extension {
     /// Makes it at the first call. A client that was inherited from the parent process keeps none.
     [[nodiscard]] static std::shared_ptr<client_extension> of(client& c, factory make);
     [[nodiscard]] static std::shared_ptr<client_extension> of(async_client& c, factory make);
+
+    /// Where the commands for a slot go, as far as the client knows now.
+    struct shard {
+        std::size_t index = 0;          ///< in the topology; 0 if that is unknown
+        bool hangs_up_at_wait = false;  ///< a proxy that closes the connection at commands for the server itself
+    };
+    [[nodiscard]] static shard shard_of(client& c, std::uint16_t slot);
+    [[nodiscard]] static shard shard_of(async_client& c, std::uint16_t slot);
 
     virtual ~client_extension() = default;
     /// After each close().

@@ -22,8 +22,8 @@ struct cache_aside_options {
     /// Keeps values in the client's own cache too, if it has one (`config::cache`). Other processes then see an
     /// invalidation a moment later.
     bool client_cache = false;
-    /// So many replicas must confirm an invalidation. Only with all replicas of the shard can no failover undo it.
-    /// 0: `config::confirmed_by`.
+    /// At least so many replicas must confirm an invalidation, even if fewer are online. Only with all replicas of the
+    /// shard can no failover undo it. 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// How long callers wait for a loader before one more of them loads. Longer than a usual load.
     std::chrono::milliseconds load_lease{3000};
@@ -34,6 +34,9 @@ struct cache_aside_options {
     /// Gets the errors that get() does not return: of Valkey, of stored values that cannot be decoded, and of loaders
     /// when there is a stale value. May be called from several threads at once.
     std::function<void(const error&)> on_error = {};
+    /// An invalidation succeeds only when all online replicas have it. Turn it off for a server that refuses WAIT.
+    /// `confirmed_by` applies in any case.
+    bool wait_for_replicas = true;
 };
 
 /// Counts since the object was created.

@@ -276,6 +276,10 @@ std::shared_ptr<detail::client_extension> detail::client_extension::of(async_cli
     return c.state_ ? c.state_->extension.get(*c.state_->engine, make) : make();
 }
 
+auto detail::client_extension::shard_of(async_client& c, std::uint16_t slot) -> shard {
+    return c.state_ ? clients::extension_slot::shard_of(*c.state_->engine, slot) : shard{};
+}
+
 boost::asio::io_context& async_client::context() const {
     return state_->engine->loop();
 }

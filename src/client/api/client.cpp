@@ -159,6 +159,10 @@ std::shared_ptr<detail::client_extension> detail::client_extension::of(client& c
     return c.state_ ? c.state_->extension.get(*c.state_->engine, make) : make();
 }
 
+auto detail::client_extension::shard_of(client& c, std::uint16_t slot) -> shard {
+    return c.state_ ? clients::extension_slot::shard_of(*c.state_->engine, slot) : shard{};
+}
+
 // The thread only sleeps. Threads that wait for replies also do the I/O of other callers, which would have to wait for
 // this one.
 void detail::pause(client& c, std::chrono::microseconds time) {

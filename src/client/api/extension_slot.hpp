@@ -1,6 +1,8 @@
 // Where a client keeps its client_extension.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 
@@ -28,6 +30,19 @@ class extension_slot {
         if (e.inherited()) return nullptr;
         const std::lock_guard lock{e.mutex()};
         return kept_;
+    }
+
+    [[nodiscard]] static detail::client_extension::shard shard_of(engine& e, std::uint16_t slot) {
+        if (e.inherited()) return {};
+        const std::lock_guard lock{e.mutex()};
+        if (e.one_shard()) {
+            const routing::node_id node = e.router().primary(slot);
+            return {.hangs_up_at_wait = node != routing::no_node &&
+                                        e.connect_state_of(node).withholds(command_id::info, io::clock::now())};
+        }
+        const auto map = e.topology().current();
+        const shard_info* const found = map->shard_of(slot);
+        return {.index = found != nullptr ? static_cast<std::size_t>(found - map->shards().data()) : 0};
     }
 
   private:

@@ -7,6 +7,7 @@
 #include "io/jitter.hpp"
 #include "patterns/common/failures.hpp"
 #include "patterns/common/names.hpp"
+#include "patterns/common/replicated_write.hpp"
 
 #include <valkeyxx/cancel.hpp>
 
@@ -137,11 +138,14 @@ task<answer> cache::load_and_store(lookup& call, std::string loader, std::string
 
 task<result<void>> cache::invalidate(std::string key, event stop) {
     constexpr auto pause = 100ms;
-    const time_point deadline = after(options_.invalidation_timeout);
+    const replica_terms terms{.least = options_.confirmed_by,
+                              .waits_for_online = options_.wait_for_replicas,
+                              .deadline = after(options_.invalidation_timeout)};
+    const replicated_script removal = [&key](const replica_try& how) { return remove_entry(key, how); };
     for (;;) {
-        const auto left = std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline - now()), 1ms);
-        auto removed = co_await run_->send(remove_entry(key, options_.confirmed_by, left), stop);
-        if (removed || !is_outage(removed.error()) || after(2 * pause) >= deadline) co_return removed;
+        const auto removed = co_await write_replicated(*run_, key, removal, terms, stop);
+        if (removed) co_return result<void>{};
+        if (!is_outage(removed.error()) || after(2 * pause) >= terms.deadline) co_return removed.error();
         auto paused = co_await run_->pause(io::jitter(pause / 2, pause), stop);
         if (!paused) co_return paused;
     }

@@ -67,7 +67,9 @@ if field('value') == ARGV[1] then redis.call('DEL', key) end
 
 // Replicas may still have a key that the primary has removed, and they only confirm a script that writes.
 constexpr auto remove_lua = R"lua(
-if redis.call('DEL', key) == 1 or ARGV[1] == '0' then return end
+local removed = redis.call('DEL', key)
+local other = other_replicas()
+if other or removed == 1 or ARGV[1] == '0' then return other end
 redis.call('HSET', key, 'format', format)
 redis.call('DEL', key)
 )lua";
@@ -141,11 +143,9 @@ command<void> discard_value(const std::string& key, const std::string& text, con
     return for_pattern((*code).call<void>({key}, {text})).repeatable().confirmed_by(0).within(options.timeout);
 }
 
-command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout) {
-    static const base::immortal<script> code{entry_script(remove_lua)};
-    auto removal = for_pattern((*code).call<void>({key}, {std::to_string(confirmed_by)})).repeatable().within(timeout);
-    if (confirmed_by > 0) return std::move(removal).confirmed_by(confirmed_by);
-    return removal;
+command<value> remove_entry(const std::string& key, const replica_try& how) {
+    static const base::immortal<script> code{with_replica_count(entry_script(remove_lua))};
+    return for_pattern((*code).call<value>({key}, {std::to_string(how.replicas), how.expectation})).repeatable();
 }
 
 bool ends_the_call(const error& why) noexcept {

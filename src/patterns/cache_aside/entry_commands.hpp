@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "base/random.hpp"
+#include "patterns/common/replica_rules.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/patterns/detail/text_cache.hpp>
@@ -46,8 +47,8 @@ using claim_reply = std::tuple<int, cached_text, std::optional<std::string>>;
 /// Removes the entry if it still has this value.
 [[nodiscard]] command<void> discard_value(const std::string& key, const std::string& text,
                                           const cache_aside_options& options);
-/// Removes the value and ends the epoch.
-[[nodiscard]] command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout);
+/// Removes the value and ends the epoch. For write_replicated().
+[[nodiscard]] command<value> remove_entry(const std::string& key, const replica_try& how);
 
 /// Whether get() returns this error of a command. After others, it goes on without Valkey.
 [[nodiscard]] bool ends_the_call(const error& why) noexcept;

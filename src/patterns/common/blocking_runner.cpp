@@ -130,6 +130,15 @@ class blocking_runner final : public runner {
 
     [[nodiscard]] bool may_call_user() const noexcept override { return !is_in_background(); }
     [[nodiscard]] waiting_lines& lines() const noexcept override { return share_->lines; }
+    [[nodiscard]] replica_memory& replicas() const noexcept override { return share_->replicas; }
+
+    detail::client_extension::shard shard_of(std::uint16_t slot) override {
+        const bool may_ask = !closed_.is_set() && !is_in_background();
+        const auto found = may_ask ? std::optional{client_share::shard_of(*client_, slot)} : std::nullopt;
+        const std::lock_guard guard{mutex_};
+        if (found) last_shard_ = *found;
+        return last_shard_;
+    }
 
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         if (closed_.is_set()) throw exception{closed_error()};
@@ -235,6 +244,7 @@ class blocking_runner final : public runner {
     std::shared_ptr<client_share> share_;
     event closed_;
     std::mutex mutex_;
+    detail::client_extension::shard last_shard_;
     std::vector<event> task_ends_;  // in the background
     std::unique_ptr<std::list<worker>> workers_ = std::make_unique<std::list<worker>>();
 };

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "patterns/common/background_loop.hpp"
+#include "patterns/common/replicated_write.hpp"
 #include "patterns/common/waiting_lines.hpp"
 
 #include <valkeyxx/detail/client_extension.hpp>
@@ -22,6 +23,7 @@ struct client_share final : detail::client_extension {
 
     event client_closed;
     waiting_lines lines;
+    replica_memory replicas;
     std::shared_ptr<background_loop> background = std::make_shared<background_loop>();  ///< if it is synchronous
 };
 

@@ -173,6 +173,12 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
     void spawn_for_user(task<> work) override { spawn(std::move(work)); }
     [[nodiscard]] bool may_call_user() const noexcept override { return true; }
     [[nodiscard]] waiting_lines& lines() const noexcept override { return share_->lines; }
+    [[nodiscard]] replica_memory& replicas() const noexcept override { return share_->replicas; }
+
+    detail::client_extension::shard shard_of(std::uint16_t slot) override {
+        const std::lock_guard guard{mutex_};
+        return client_ != nullptr ? client_share::shard_of(*client_, slot) : detail::client_extension::shard{};
+    }
 
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         const std::lock_guard guard{mutex_};

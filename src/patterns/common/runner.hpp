@@ -15,6 +15,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/after_fork.hpp>
+#include <valkeyxx/detail/client_extension.hpp>
 #include <valkeyxx/patterns/detail/operation.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
@@ -39,6 +40,7 @@ inline time_point after(std::chrono::milliseconds time) noexcept {
     return base::later(now(), time);
 }
 
+class replica_memory;
 class runner;
 class waiting_lines;
 
@@ -86,6 +88,9 @@ class runner {
 
     /// Those of its client.
     [[nodiscard]] virtual waiting_lines& lines() const noexcept = 0;
+    [[nodiscard]] virtual replica_memory& replicas() const noexcept = 0;
+    /// A background_loop gets the last answer again, since its client may be ending.
+    [[nodiscard]] virtual detail::client_extension::shard shard_of(std::uint16_t slot) = 0;
 
     /// Subscribes to a shard channel; if the server refuses that, to the ordinary channel of this name.
     [[nodiscard]] virtual std::unique_ptr<channel_watch> subscribe(const std::string& channel) = 0;

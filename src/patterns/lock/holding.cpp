@@ -40,16 +40,23 @@ task<result<void>> holding::apply(change what, milliseconds time, time_point dea
     if (!is_held()) co_return lose_by_time();
     const time_point sent = now();
     const time_point from = term().end();
+    time_point lease_end;
     {
         std::unique_lock guard{mutex_};
-        deadline = std::min(deadline, limit());
+        lease_end = limit();
+        deadline = std::min(deadline, lease_end);
         if (what == change::shorten && is_running()) {
             term_.shorten(sent, time);
             deadline = std::min(deadline, std::max(limit(), sent + last_command_time));
             wake_keeper(guard);
         }
     }
-    const auto ours = co_await key_->apply(what, time, deadline, stop);
+    auto ours = co_await key_->apply(what, time, deadline, stop, lease_end);
+    if (what == change::prolong && ours && *ours && key_->terms().options.wait_for_replicas) {
+        // It must not run twice. So the replicas confirm an extension to the same end.
+        const auto rest = std::chrono::ceil<milliseconds>(base::later(from, time) - now());
+        ours = co_await key_->apply(change::extend, std::max(rest, milliseconds{1}), deadline, stop, lease_end);
+    }
     if (ours && !*ours) co_return lose_key();
 
     std::unique_lock guard{mutex_};
@@ -97,7 +104,7 @@ task<> holding::run_keeper(std::shared_ptr<holding> self) {
 }
 
 task<> holding::renew_until_end() {
-    const lock_options& options = key_->terms().options;
+    const lock_settings& options = key_->terms().options;
     const milliseconds between_attempts = std::clamp(options.lease / 30, milliseconds{1}, milliseconds{250});
     time_point not_before = now();
     while (is_held()) {

@@ -21,7 +21,8 @@ struct basic_lock::state {
     template <class Client>
     state(Client& c, std::string name, const lock_options& options)
         : owner{std::make_shared<lock_owner>(patterns::runner_for(c), std::move(name),
-                                             patterns::with_defaults_of(c, options), c.command_timeout())} {}
+                                             patterns::locking::lock_settings{patterns::with_defaults_of(c, options)},
+                                             c.command_timeout())} {}
     state(const state&) = delete;
     ~state() { owner->close(); }
 

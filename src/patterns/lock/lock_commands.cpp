@@ -1,6 +1,7 @@
 #include "patterns/lock/lock_commands.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -51,17 +52,19 @@ const script& extend_script() {
 // ARGV[2]: the lease; 0: no limit. Since version 7, it needs no right to PTTL: the server can compare the times (GT).
 const script& renew_script() {
     static const base::immortal<script> text{
-        "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
-        "local lease = tonumber(ARGV[2])\n"
-        "if redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then\n"
-        "  if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
-        "  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')\n"
-        "  return 1\n"
-        "end\n"
-        "local left = redis.call('PTTL', KEYS[1])\n"
-        "if left < 0 or (lease > 0 and left >= lease) then return 1 end\n"
-        "if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
-        "return redis.call('PEXPIRE', KEYS[1], lease)"};
+        with_replica_count("if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
+                           "local other = other_replicas()\n"
+                           "if other then return other end\n"
+                           "local lease = tonumber(ARGV[2])\n"
+                           "if redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then\n"
+                           "  if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
+                           "  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')\n"
+                           "  return 1\n"
+                           "end\n"
+                           "local left = redis.call('PTTL', KEYS[1])\n"
+                           "if left < 0 or (lease > 0 and left >= lease) then return 1 end\n"
+                           "if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
+                           "return redis.call('PEXPIRE', KEYS[1], lease)")};
     return *text;
 }
 
@@ -69,9 +72,11 @@ const script& renew_script() {
 // KEYS[2], if there is one: the fencing number. Since that is at least the time in microseconds, its key can expire.
 // ARGV[2]: the lease; 0: no limit. ARGV[3]: whether a free lock is taken. Returns 0, or else the fencing number or 1.
 const script& claim_script() {
-    static const base::immortal<script> text{R"(
+    static const base::immortal<script> text{with_replica_count(R"(
 local holder = redis.call('GET', KEYS[1])
 if holder ~= ARGV[1] and (holder or ARGV[3] == '0') then return 0 end
+local other = other_replicas()
+if other then return other end
 local number = 1
 if KEYS[2] then
   local last = tonumber(redis.call('GET', KEYS[2]) or 0)
@@ -81,11 +86,15 @@ if KEYS[2] then
   local ahead = math.floor(number / 1000000) - time[1]
   redis.call('SET', KEYS[2], string.format('%.0f', number), 'EX', string.format('%.0f', ahead + 86400))
 end
-local left = holder and redis.call('PTTL', KEYS[1]) or 0
+if holder and ARGV[2] ~= '0' and redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then
+  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')
+  return number
+end
+local left = holder and ARGV[2] ~= '0' and redis.call('PTTL', KEYS[1]) or 0
 if ARGV[2] == '0' or left < 0 then redis.call('SET', KEYS[1], ARGV[1])
 elseif holder then redis.call('PEXPIRE', KEYS[1], string.format('%.0f', math.max(left, ARGV[2])))
 else redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) end
-return number)"};
+return number)")};
     return *text;
 }
 
@@ -139,28 +148,30 @@ command<std::optional<std::string>> lock_commands::set_if_free_by_script() const
         acquire_script().call<std::optional<std::string>>({key}, {token, in_milliseconds(options.lease)}));
 }
 
-command<std::int64_t> lock_commands::claim() const {
+command<value> lock_commands::claim(const replica_try& how) const {
     std::vector<std::string> keys{key};
     if (options.fencing) keys.push_back(key_beside(key, "fencing:v1"));
-    return safe_to_repeat(claim_script().call<std::int64_t>(keys, {token, in_milliseconds(options.lease), "1"}))
-        .confirmed_by(options.confirmed_by);
+    return safe_to_repeat(
+        claim_script().call<value>(keys, {token, in_milliseconds(options.lease), "1", how.expectation}));
+}
+
+// A server that tells of its replicas also tells their offsets, which confirm a renewal that has written nothing.
+command<value> lock_commands::renewal(milliseconds lease, const replica_try& how) const {
+    const std::string span = in_milliseconds(lease);
+    if (options.confirmed_by == 0)
+        return safe_to_repeat(renew_script().call<value>({key}, {token, span, how.expectation}));
+    return safe_to_repeat(claim_script().call<value>({key}, {token, span, "0", how.expectation}));
 }
 
 command<bool> lock_commands::by_script(change what, milliseconds time) const {
     const std::string span = in_milliseconds(time);
     const int replicas = options.confirmed_by;
-    switch (what) {
-        case change::renew:
-        case change::extend:
-            if (replicas == 0) return safe_to_repeat(renew_script().call<bool>({key}, {token, span}));
-            return safe_to_repeat(claim_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
-        case change::shorten:
-            return safe_to_repeat(extend_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
-        case change::prolong:
-            return retried_if_refused(extend_script().call<bool>({key}, {token, span, "1"})).confirmed_by(replicas);
-        case change::release:
-            break;
-    }
+    // If a failover loses it, the key only lasts longer than its owner counts on.
+    if (what == change::shorten)
+        return safe_to_repeat(extend_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
+    if (what == change::prolong)
+        return retried_if_refused(extend_script().call<bool>({key}, {token, span, "1"})).confirmed_by(replicas);
+    assert(what == change::release);
     auto release = options.wake_waiters ? release_and_wake_script().call<bool>({key}, {token, channel()})
                                         : release_script().call<bool>({key}, {token});
     // If a failover loses the release, a lease still ends the lock.

@@ -5,10 +5,11 @@
 #include <optional>
 #include <string>
 
+#include "patterns/common/replica_rules.hpp"
+#include "patterns/lock/lock_settings.hpp"
 #include "patterns/lock/lock_times.hpp"
 
 #include <valkeyxx/command.hpp>
-#include <valkeyxx/lock.hpp>
 
 namespace valkeyxx::patterns::locking {
 
@@ -24,11 +25,11 @@ enum class change : std::uint8_t {
 struct lock_commands {
     std::string key;
     std::string token;
-    lock_options options;
+    lock_settings options;
 
     /// Without scripts, a renewal takes two commands, and would undo an extension between them.
     [[nodiscard]] bool needs_scripts() const noexcept {
-        return options.renew || options.confirmed_by > 0 || options.fencing;
+        return options.wait_for_replicas || options.renew || options.confirmed_by > 0 || options.fencing;
     }
     /// Where a release is published.
     [[nodiscard]] std::string channel() const;
@@ -37,10 +38,14 @@ struct lock_commands {
     [[nodiscard]] command<std::optional<std::string>> set_if_free() const;
     /// The same for servers before version 7.
     [[nodiscard]] command<std::optional<std::string>> set_if_free_by_script() const;
-    /// Acquires a lock that needs_scripts(). Returns 0 if it has another owner; else the fencing number, or 1.
-    [[nodiscard]] command<std::int64_t> claim() const;
 
-    /// Returns whether the key had the token.
+    // These two are for write_replicated().
+    /// Acquires a lock that needs_scripts(). Returns 0 if it has another owner; else the fencing number, or 1.
+    [[nodiscard]] command<value> claim(const replica_try& how) const;
+    /// For change::renew and change::extend. Returns whether the key had the token.
+    [[nodiscard]] command<value> renewal(milliseconds lease, const replica_try& how) const;
+
+    /// For the other changes. Returns whether the key had the token.
     [[nodiscard]] command<bool> by_script(change what, milliseconds time) const;
     /// The same with DELIFEQ or SET IFEQ (since Valkey 9.0), which can only replace the lease.
     [[nodiscard]] command<bool> without_script(change what, milliseconds lease) const;

@@ -5,6 +5,7 @@
 
 #include "patterns/common/failures.hpp"
 #include "patterns/common/names.hpp"
+#include "patterns/common/replicated_write.hpp"
 #include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/commands/generic.hpp>
@@ -12,8 +13,17 @@
 #include <valkeyxx/config.hpp>
 
 namespace valkeyxx::patterns::locking {
+namespace {
 
-lock_key::lock_key(std::shared_ptr<runner> run, std::string name, const lock_options& options,
+// NOPERM can also be about the key.
+bool refuses_scripts(const error& why) {
+    return routing::is_not_offered(why) ? routing::is_not_offered(why, "eval") && !is_unconfirmed(why)
+                                        : routing::runs_no_scripts(why);
+}
+
+}  // namespace
+
+lock_key::lock_key(std::shared_ptr<runner> run, std::string name, const lock_settings& options,
                    milliseconds command_timeout)
     : run_{std::move(run)},
       commands_{.key = std::move(name), .token = random_token(), .options = options},
@@ -34,10 +44,46 @@ task<result<R>> lock_key::send(const command<R>& c, time_point deadline, const e
 
 task<result<std::int64_t>> lock_key::take(time_point deadline, event stop) {
     const bool had_token = may_have_token_.exchange(true);
-    auto taking = commands_.needs_scripts() ? send(commands_.claim(), deadline, stop) : set_or_renew(deadline, stop);
+    auto taking = commands_.needs_scripts() ? claim(deadline, stop) : set_or_renew(deadline, stop);
     auto number = co_await taking;
     may_have_token_ = number ? *number != 0 : had_token || number.error().executed() != executed::no;
+    if (!number && is_unconfirmed(number.error()) && number.error() != errc::cancelled) {
+        // The key would keep others out for a whole lease. If this fails too, may_have_token() stays true.
+        static_cast<void>(co_await apply(change::release, no_lease, after(last_command_time), stop));
+    }
     co_return number;
+}
+
+replica_terms lock_key::terms_until(time_point deadline) const noexcept {
+    return {.least = commands_.options.confirmed_by,
+            .waits_for_online = commands_.options.wait_for_replicas,
+            .deadline = deadline,
+            .command_timeout = command_timeout_};
+}
+
+task<result<std::int64_t>> lock_key::claim(time_point deadline, event stop) {
+    replica_terms terms = terms_until(deadline);
+    terms.expects_no_write = had_other_owner_;
+    const replicated_script call = [this](const replica_try& how) { return commands_.claim(how); };
+    const auto reply = co_await write_replicated(*run_, commands_.key, call, terms, stop);
+    if (!reply) {
+        if (!refuses_scripts(reply.error())) co_return reply.error();
+        co_return with_advice(reply.error(),
+                              "a lock works without scripts only with `wait_for_replicas = false`, and without "
+                              "`renew` (name a lease), `fencing` and `confirmed_by`");
+    }
+    auto number = decode<std::int64_t>(reply->view());
+    had_other_owner_ = number && *number == 0;
+    co_return number;
+}
+
+task<result<bool>> lock_key::renew(milliseconds lease, time_point deadline, time_point lease_end, event stop) {
+    replica_terms terms = terms_until(deadline);
+    terms.lease_end = lease_end;
+    const replicated_script call = [this, lease](const replica_try& how) { return commands_.renewal(lease, how); };
+    const auto reply = co_await write_replicated(*run_, commands_.key, call, terms, stop);
+    if (!reply) co_return reply.error();
+    co_return decode<bool>(reply->view());
 }
 
 task<result<std::int64_t>> lock_key::set_or_renew(time_point deadline, event stop) {
@@ -58,11 +104,15 @@ task<result<std::int64_t>> lock_key::set_or_renew(time_point deadline, event sto
     }
 }
 
-task<result<bool>> lock_key::apply(change what, milliseconds time, time_point deadline, event stop) {
+task<result<bool>> lock_key::apply(change what, milliseconds time, time_point deadline, event stop,
+                                   time_point lease_end) {
     const bool releases = what == change::release;
     if (releases) has_released_ = true;
-    const auto c = commands_.by_script(what, time);
-    auto sending = what == change::shorten ? replace_lease(c, time, deadline, stop) : send(c, deadline, stop, releases);
+    auto sending = [&] {
+        if (what == change::renew || what == change::extend) return renew(time, deadline, lease_end, stop);
+        const auto c = commands_.by_script(what, time);
+        return what == change::shorten ? replace_lease(c, time, deadline, stop) : send(c, deadline, stop, releases);
+    }();
     auto ours = co_await sending;
     if (!ours && !commands_.needs_scripts() && routing::runs_no_scripts(ours.error())) {
         auto plain = co_await apply_without_script(what, time, deadline, stop);

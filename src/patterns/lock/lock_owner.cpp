@@ -9,7 +9,7 @@
 
 namespace valkeyxx::patterns::locking {
 
-lock_owner::lock_owner(std::shared_ptr<runner> run, std::string name, const lock_options& options,
+lock_owner::lock_owner(std::shared_ptr<runner> run, std::string name, const lock_settings& options,
                        milliseconds command_timeout)
     : run_{std::move(run)},
       options_{options},
@@ -47,7 +47,7 @@ task<result<bool>> lock_owner::acquire(milliseconds patience, event stop) {
 // The first of a line makes the attempts for all. So they must agree on how often, and on what can make one fail.
 std::string lock_owner::name_of_line() const {
     return std::to_string(options_.retry_every.count()) + ':' + std::to_string(options_.confirmed_by) +
-           (options_.fencing ? ":f:" : "::") + key_->terms().key;
+           (options_.fencing ? ":f" : ":") + (options_.wait_for_replicas ? "w:" : ":") + key_->terms().key;
 }
 
 task<result<void>> lock_owner::wait_in_line(waiting_lines::place& own, time_point end, event stop) {

@@ -16,7 +16,7 @@ namespace valkeyxx::patterns::locking {
 /// One call at a time, but any thread may call is_held() and close().
 class lock_owner {
   public:
-    lock_owner(std::shared_ptr<runner> run, std::string name, const lock_options& options,
+    lock_owner(std::shared_ptr<runner> run, std::string name, const lock_settings& options,
                milliseconds command_timeout);
 
     [[nodiscard]] runner& run() const noexcept { return *run_; }
@@ -56,7 +56,7 @@ class lock_owner {
     [[nodiscard]] error refusal_of_time(milliseconds time) const;
 
     std::shared_ptr<runner> run_;
-    lock_options options_;
+    lock_settings options_;
     std::shared_ptr<lock_key> key_;
     std::string token_;  // that of key_, where references to it stay valid
     std::atomic<std::int64_t> fencing_number_ = 0;

@@ -619,7 +619,7 @@ TEST(a_synchronous_client, that_is_closed_ends_the_wait_for_a_lock_at_once) {
     });
     poll_until("the first attempt to have failed", [&c] {
         const stats now = c.statistics();
-        return now.commands == (server_has("SET NX GET") ? 1U : 2U) && now.under_way == 0;  // else a script follows
+        return now.commands == 1 && now.under_way == 0;
     });
     const stopwatch since;
     c.close();

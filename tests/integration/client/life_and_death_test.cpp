@@ -224,7 +224,10 @@ class world_of_clients {
             case 3:
                 try_to([&] {
                     valkeyxx::lock held{*c, "held:" + key(d)};
-                    if (held.try_acquire() && d() % 2 == 0) book_.note(held.release());
+                    if (!held.try_acquire() || d() % 2 != 0) return;
+                    // Its renewal may have found the client closed.
+                    const auto released = held.release();
+                    if (released || !released.error().text().contains("client was closed")) book_.note(released);
                 });
                 break;
             case 4: {

@@ -213,10 +213,14 @@ TEST_P(caching_aside, invalidation_is_not_confirmed_while_a_replica_has_the_valu
     one_process{*this}.get(1);
     db.execute(set("{k}other", "1").confirmed_by(1));
     servers.stall_replication("k");
+    options.wait_for_replicas = false;
     EXPECT_TRUE(one_process{*this}.invalidate());
-    options.confirmed_by = 1;
+    options.wait_for_replicas = true;
     one_process patient_cache{*this};
     options.invalidation_timeout = 200ms;
+    EXPECT_EQ(one_process{*this}.invalidate().error(), errc::timed_out);
+    options.wait_for_replicas = false;
+    options.confirmed_by = 1;
     EXPECT_EQ(one_process{*this}.invalidate().error(), errc::timed_out);
 
     auto through_failover = std::async(std::launch::async, [&] { return patient_cache.invalidate(); });

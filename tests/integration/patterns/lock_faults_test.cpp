@@ -11,6 +11,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 
+#include "integration/patterns/any_lock.hpp"
 #include "integration/patterns/both_clients.hpp"
 #include "support/features.hpp"
 #include "support/thrown.hpp"
@@ -24,41 +25,6 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 using std::chrono::milliseconds;
-
-// A `lock` or an `async_lock` on the key "l".
-class any_lock {
-  public:
-    template <class Test>
-    any_lock(Test* test, const lock_options& options)
-        : is_async_{test->GetParam()}, sync_{test->db, "l", options}, async_{test->async_db, "l", options} {}
-
-    basic_lock* operator->() { return is_async_ ? static_cast<basic_lock*>(&async_) : &sync_; }
-    bool acquire(milliseconds patience = 1min) {
-        return is_async_ ? called_back<bool>([&](auto then) { async_.acquire(patience, then); }).value()
-                         : sync_.acquire(patience);
-    }
-    bool try_acquire() {
-        return is_async_ ? called_back<bool>([&](auto then) { async_.try_acquire(then); }).value()
-                         : sync_.try_acquire();
-    }
-    result<void> extend(milliseconds lease) {
-        return is_async_ ? called_back<void>([&](auto then) { async_.extend(lease, then); }) : sync_.extend(lease);
-    }
-    result<void> release() {
-        return is_async_ ? called_back<void>([&](auto then) { async_.release(then); }) : sync_.release();
-    }
-    std::future<error> loss() {
-        const auto told = std::make_shared<std::promise<error>>();
-        auto reason = told->get_future();
-        (*this)->on_loss([told](const error& why) { told->set_value(why); });
-        return reason;
-    }
-
-  private:
-    bool is_async_;
-    lock sync_;
-    async_lock async_;
-};
 
 using locks = with_both_clients<local_server>;
 using cluster_locks = with_both_clients<local_cluster>;
@@ -289,7 +255,7 @@ TEST_P(cluster_locks, wake_their_waiters) {
     auto acquired = std::async(std::launch::async, [&] { return mine.acquire(1h); });
     poll_until("the attempt after the subscription", [&] {
         const stats now = GetParam() ? async_db.statistics() : db.statistics();
-        return now.commands >= (server_has("SET NX GET") ? 2U : 3U) && now.under_way == 0;
+        return now.commands >= 2U && now.under_way == 0;
     });
     EXPECT_TRUE(theirs.release());
     EXPECT_TRUE(acquired.get());

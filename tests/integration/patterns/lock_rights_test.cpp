@@ -64,7 +64,7 @@ TEST(lock_without_pttl, is_extended_without_scripts) {
     if (!program) GTEST_SKIP() << needs_text("commands newer than Valkey 8.0");
     valkey_server node{{.program = *program}};
     client c{as_user_with(node, {"+delifeq"})};
-    lock mine{c, "l", 1min};
+    lock mine{c, "l", {.lease = 1min, .wait_for_replicas = false}};
     ASSERT_TRUE(mine.try_acquire());
     mine.extend(1h).value();
     EXPECT_GT(lease_at(node), 50min);

@@ -34,11 +34,14 @@ class shared_locks : public ::testing::Test {
     cluster c{settings};
 };
 
+// It needs no scripts.
+constexpr lock_options plain{.lease = 1min, .wait_for_replicas = false};
+
 using command_streams = shared_locks;
 
 TEST_F(shared_locks, have_one_owner) {
     lock mine{c, "l"};
-    lock other{c, "l"};
+    lock other{c, "l", plain};
     EXPECT_FALSE(mine.locked());
     EXPECT_TRUE(mine.try_acquire());
     EXPECT_TRUE(mine.try_acquire());  // it is ours already
@@ -51,6 +54,7 @@ TEST_F(shared_locks, have_one_owner) {
     EXPECT_TRUE(mine.release().has_value());
     EXPECT_FALSE(mine.held());
     EXPECT_TRUE(other.try_acquire());
+    EXPECT_FALSE(mine.try_acquire());
 }
 
 TEST_F(shared_locks, end_with_their_object_or_their_lease) {
@@ -108,8 +112,8 @@ TEST_F(shared_locks, are_tried_for_once_more_when_the_patience_is_over) {
 
 // What is true with scripts is true without.
 void expect_one_owner(client& c) {
-    lock mine{c, "l", {.lease = 10s}};
-    lock other{c, "l"};
+    lock mine{c, "l", plain};
+    lock other{c, "l", plain};
     ASSERT_TRUE(mine.try_acquire());
     EXPECT_TRUE(mine.try_acquire());
     EXPECT_FALSE(other.try_acquire());
@@ -143,7 +147,7 @@ TEST(locks_without_scripts, are_what_they_are_with_them) {
     expect_one_owner(c);
     // Neither way is left: the first refusal says what is missing.
     one.admin()({"ACL", "SETUSER", "default", "-delifeq"});
-    lock mine{c, "l"};
+    lock mine{c, "l", plain};
     ASSERT_TRUE(mine.try_acquire());
     const auto refused = mine.release();
     EXPECT_EQ(refused.error(), errc::access_denied) << refused.error().message();

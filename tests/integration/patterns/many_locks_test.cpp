@@ -23,7 +23,6 @@ class many_locks : public function_fixture {
         return std::async(std::launch::async, [this, patience] { return lock{db, "l", woken}.acquire(patience); });
     }
 
-    // With `renew`, an attempt is one command on all servers.
     const lock_options woken{.lease = 10h, .retry_every = 10h, .renew = true, .wake_waiters = true};
 };
 

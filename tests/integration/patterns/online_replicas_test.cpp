@@ -1,0 +1,245 @@
+// Locks and invalidations wait for the replicas that are online, and for no others.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/patterns/any_lock.hpp"
+#include "support/features.hpp"
+#include "support/server_report.hpp"
+#include "support/thrown.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/server.hpp"
+
+#include <valkeyxx/patterns/cache_aside.hpp>
+
+namespace valkeyxx::testing::online_replicas_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+using ::testing::HasSubstr;
+
+template <class Test>
+result<void> invalidate(Test* test, const std::string& key, const cache_aside_options& options = {}) {
+    if (!test->GetParam()) return cache_aside<int>{test->db, options}.try_invalidate(key);
+    async_cache_aside<int> cache{test->async_db, options};
+    return called_back<void>([&](auto then) { cache.invalidate(key, then); });
+}
+
+std::string refusal_of(any_lock& mine) {
+    try {
+        return mine.acquire(1h) ? "acquired" : "not acquired";
+    } catch (const exception& e) {
+        return e.what();
+    }
+}
+
+struct online_replicas : ::testing::TestWithParam<bool> {
+    online_replicas() {
+        primary.wait();
+        replica.wait();
+    }
+    std::string url() const { return "valkey://" + primary.address() + "?command_timeout=3600s"; }
+    bool primary_says(const std::string& text) const { return primary.admin()({"INFO", "replication"}).contains(text); }
+    void follow(valkey_server& follower) const {
+        follower.admin()({"REPLICAOF", "127.0.0.1", std::to_string(primary.port())});
+    }
+    void attach_replica() {
+        follow(replica);
+        db.execute(set("attached", "1").confirmed_by(1).within(1min));
+    }
+    void await_end_of(std::chrono::milliseconds time) {
+        db.execute(set("timer", "", {.expiry = time}));
+        poll_until(
+            "the time to pass", [&] { return !db.execute(get("timer")); }, time + 1min);
+    }
+
+    valkey_server primary;
+    valkey_server replica;
+    client db{url()};
+    async_client async_db{url()};
+};
+INSTANTIATE_TEST_SUITE_P(, online_replicas, ::testing::Bool(), kind_of_client);
+
+TEST_P(online_replicas, cost_no_command_if_there_are_none) {
+    primary.admin()({"ACL", "SETUSER", "default", "-wait"});
+    any_lock mine{this, {}};
+    ASSERT_TRUE(mine.try_acquire());
+    EXPECT_TRUE(mine.release());
+    EXPECT_TRUE(invalidate(this, "k"));
+    EXPECT_EQ(db.statistics().commands + async_db.statistics().commands, 3U);
+}
+
+TEST_P(online_replicas, have_each_change_as_soon_as_they_are_there) {
+    any_lock mine{this, {.lease = 1h, .fencing = true}};
+    ASSERT_TRUE(mine.try_acquire() && mine.release());
+    attach_replica();
+    const auto hours_at_replica = [&] { return (std::stoi(replica.admin()({"TTL", "l"})) + 1800) / 3600; };
+    const int waits = calls_of(primary, "wait");
+    ASSERT_TRUE(mine.acquire());
+    EXPECT_GT(calls_of(primary, "wait"), waits);
+    EXPECT_EQ(hours_at_replica(), 1);
+    ASSERT_TRUE(mine.extend(2h));
+    EXPECT_EQ(hours_at_replica(), 2);
+    ASSERT_TRUE(mine.prolong(1h));
+    EXPECT_EQ(hours_at_replica(), 3);
+}
+
+TEST_P(online_replicas, do_not_include_one_that_has_died) {
+    attach_replica();
+    any_lock mine{this, {}};
+    ASSERT_TRUE(mine.acquire());
+    replica.kill9();
+    EXPECT_TRUE(mine.extend(1h));
+    EXPECT_TRUE(mine.release());
+    EXPECT_TRUE(mine.try_acquire());
+    EXPECT_TRUE(invalidate(this, "k"));
+}
+
+TEST_P(online_replicas, do_not_include_one_that_is_frozen_until_it_continues) {
+    attach_replica();
+    any_lock mine{this, {.lease = 1h}};
+    {
+        const paused_node frozen{replica};
+        EXPECT_TRUE(mine.try_acquire());
+        const int waits = calls_of(primary, "wait");
+        const auto commands = db.statistics().commands + async_db.statistics().commands;
+        for (int i = 0; i < 100; ++i) ASSERT_TRUE(invalidate(this, "k" + std::to_string(i)));
+        EXPECT_EQ(db.statistics().commands + async_db.statistics().commands, commands + 100);
+        EXPECT_LT(calls_of(primary, "wait"), waits + 100);
+        EXPECT_TRUE(primary_says("state=online"));
+    }
+    db.execute(set("back", "1").confirmed_by(1));
+    ASSERT_TRUE(mine.extend(10h));
+    EXPECT_GT(std::stoi(replica.admin()({"TTL", "l"})), 3600);
+}
+
+TEST_P(online_replicas, end_no_short_lease_by_freezing) {
+    attach_replica();
+    any_lock mine{this, {.lease = stretched(3s), .renew = true}};
+    ASSERT_TRUE(mine.acquire());
+    const paused_node frozen{replica};
+    await_end_of(stretched(3s) + 3s);
+    EXPECT_TRUE(mine->held());
+    EXPECT_TRUE(mine.release());
+}
+
+TEST_P(online_replicas, do_not_include_one_that_gets_or_loads_its_data) {
+    SKIP_WITHOUT("redis.acl_check_cmd in scripts");  // older servers cannot be slowed down in this way
+    primary.admin()({"CONFIG", "SET", "rdbcompression", "no"});
+    primary.admin()({"DEBUG", "POPULATE", "2000", "key", "2000"});
+    // It shows that it is alive after each kilobyte, and takes minutes.
+    valkey_server slow{{.extra = {"--key-load-delay", "100000", "--loading-process-events-interval-bytes", "1024"}}};
+    slow.wait();
+    follow(slow);
+    any_lock mine{this, {.lease = 1h}};
+    EXPECT_TRUE(mine.try_acquire() && mine.release());
+    poll_until("the replica to load", [&] { return primary_says("state=online"); });
+    EXPECT_TRUE(mine.try_acquire());
+    const auto commands = db.statistics().commands + async_db.statistics().commands;
+    EXPECT_TRUE(invalidate(this, "k"));
+    EXPECT_EQ(db.statistics().commands + async_db.statistics().commands, commands + 1);
+    EXPECT_TRUE(primary_says("offset=0,"));
+    slow.kill9();
+}
+
+TEST_P(online_replicas, are_unknown_to_a_user_without_info) {
+    attach_replica();
+    const paused_node frozen{replica};
+    primary.admin()({"ACL", "SETUSER", "default", "-info", "-wait"});
+    any_lock mine{this, {}};
+    EXPECT_TRUE(mine.try_acquire());
+    EXPECT_TRUE(invalidate(this, "k"));
+    primary.admin()({"ACL", "SETUSER", "default", "+@all"});
+}
+
+TEST_P(online_replicas, make_calls_fail_at_once_without_wait) {
+    attach_replica();
+    primary.admin()({"ACL", "SETUSER", "default", "-wait"});
+    any_lock mine{this, {}};
+    EXPECT_THAT(refusal_of(mine), HasSubstr("wait_for_replicas = false"));
+    EXPECT_EQ(db.execute(exists("l")), 0);
+    const auto refused = invalidate(this, "k", {.invalidation_timeout = 1h});
+    EXPECT_EQ(refused.error(), errc::access_denied);
+    EXPECT_THAT(refused.error().message(), HasSubstr("wait_for_replicas = false"));
+
+    EXPECT_TRUE(any_lock(this, {.wait_for_replicas = false}).try_acquire());
+    EXPECT_TRUE(invalidate(this, "k", {.wait_for_replicas = false}));
+}
+
+TEST_P(online_replicas, cannot_be_counted_without_scripts) {
+    primary.admin()({"ACL", "SETUSER", "default", "-@scripting"});
+    any_lock mine{this, {.lease = 1h}};
+    EXPECT_THAT(refusal_of(mine), HasSubstr("wait_for_replicas = false"));
+    EXPECT_EQ(db.execute(exists("l")), 0);
+}
+
+TEST_P(online_replicas, are_not_all_if_a_lock_waits_for_the_named_number) {
+    any_lock mine{this, {.lease = 1h, .confirmed_by = 1}};
+    EXPECT_EQ(thrown_by([&] { return mine.acquire(0ms); }), errc::timed_out);
+    attach_replica();
+    EXPECT_TRUE(mine.acquire());
+}
+
+// Like twemproxy before a primary with one replica.
+TEST(lock_behind_a_proxy, that_would_hang_up_at_wait_fails_at_once) {
+    fake_server proxy{[](const fake_server::request& r) -> answer {
+        if (is_command(r, "PING")) return resp::status("PONG");
+        if (!is_command(r, "EVAL") && !is_command(r, "EVALSHA")) return answer::close();
+        return resp::integer(r.back().contains(' ') ? -1 : 1);
+    }};
+    client db{"valkey://127.0.0.1:" + std::to_string(proxy.port()) + "?command_timeout=3600s"};
+    EXPECT_THAT([&] { return lock(db, "l").acquire(1h); },
+                ::testing::ThrowsMessage<exception>(HasSubstr("wait_for_replicas = false")));
+    EXPECT_TRUE(lock(db, "l", {.fencing = true, .wait_for_replicas = false}).try_acquire());
+}
+
+template <class Test>
+void expect_one_owner_through_a_failover(Test* test) {
+    any_lock first{test, {}};
+    ASSERT_TRUE(first.acquire());
+    test->servers.stall_replication("l");  // the acquisition is all that the replicas get
+    test->servers.kill_primary("l");
+    test->servers.fail_over("l");
+    any_lock second{test, {}};
+    EXPECT_FALSE(second.acquire(stretched(1s)));
+    EXPECT_TRUE(first.extend(1h));
+    EXPECT_TRUE(first.release());
+    EXPECT_TRUE(second.acquire());
+    EXPECT_TRUE(invalidate(test, "{l}k"));
+}
+
+using default_cluster_lock = with_both_clients<local_cluster>;
+using default_sentinel_lock = with_both_clients<local_sentinel>;
+INSTANTIATE_TEST_SUITE_P(, default_cluster_lock, ::testing::Bool(), kind_of_client);
+INSTANTIATE_TEST_SUITE_P(, default_sentinel_lock, ::testing::Bool(), kind_of_client);
+
+TEST_P(default_cluster_lock, has_one_owner_through_a_failover_that_leaves_no_replica) {
+    expect_one_owner_through_a_failover(this);
+}
+
+TEST_P(default_sentinel_lock, has_one_owner_through_a_failover) {
+    expect_one_owner_through_a_failover(this);
+}
+
+TEST_P(default_cluster_lock, is_not_acquired_or_renewed_while_a_replica_lags) {
+    any_lock mine{this, {.lease = 2s, .renew = true}};
+    ASSERT_TRUE(mine.acquire());
+    servers.stall_replication("l");
+    poll_until("the loss", [&] { return !mine->held(); });
+    db.execute(del("l"));
+    any_lock next{this, {}};
+    EXPECT_EQ(thrown_by([&] { return next.acquire(0ms); }), errc::timed_out);
+    servers.resume_replication("l");
+    poll_until(
+        "the key to be gone", [&] { return db.execute(exists("l")) == 0; }, 20s);
+    EXPECT_TRUE(next.acquire());
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::online_replicas_test
