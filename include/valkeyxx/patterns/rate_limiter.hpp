@@ -34,8 +34,9 @@ struct rate_limiter_options {
     /// The tokens that a subject starts with, and the most that it can save. Up to 10^12; 0: as many as `limit`.
     std::int64_t burst = 0;
     outage_policy when_down = outage_policy::refuse;
-    /// How long a call waits for the server before `when_down` decides, instead of `config::command_timeout`.
-    std::chrono::milliseconds timeout = std::chrono::seconds{1};
+    /// How long a call waits for the server before `when_down` decides, instead of `config::command_timeout`. The
+    /// default outlasts an ordinary planned failover.
+    std::chrono::milliseconds timeout = std::chrono::seconds{5};
     /// So many replicas (at most 30) must have a request before it is allowed. If these are all replicas of the
     /// shard, a failover forgets nothing. 0: `config::confirmed_by`.
     int confirmed_by = 0;
