@@ -68,7 +68,7 @@ if field('value') == ARGV[1] then redis.call('DEL', key) end
 // Replicas may still have a key that the primary has removed, and they only confirm a script that writes.
 constexpr auto remove_lua = R"lua(
 local removed = redis.call('DEL', key)
-local other = other_replicas()
+local other = other_replicas(true)
 if other or removed == 1 or ARGV[1] == '0' then return other end
 redis.call('HSET', key, 'format', format)
 redis.call('DEL', key)

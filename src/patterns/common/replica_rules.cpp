@@ -20,9 +20,9 @@ local function replication_info()
   if redis.acl_check_cmd and not redis.acl_check_cmd('INFO', 'replication') then return end
   return redis.call('INFO', 'replication')
 end
-local function other_replicas()
+local function other_replicas(writes)
   local fewest, most, least_offset = string.match(ARGV[#ARGV], '(%d+) (%d+) (%d+)')
-  if not most then return end
+  if not most or (not writes and fewest == '0') then return end
   local is_told, info = pcall(replication_info)
   local online = 0
   if is_told and type(info) == 'string' then
@@ -31,7 +31,7 @@ local function other_replicas()
     end
   end
   online = math.min(online, 30)
-  if online > tonumber(most) then return -online end
+  if writes and online > tonumber(most) then return -online end
   if online < tonumber(fewest) then return redis.error_reply('FEWERREPLICAS ' .. online .. ' are online now') end
 end
 )lua";

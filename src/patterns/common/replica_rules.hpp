@@ -19,8 +19,9 @@ using time_point = std::chrono::steady_clock::time_point;
 /// A replica that has stopped does not count as online after this time.
 inline constexpr std::chrono::milliseconds silence_shows_after{3100};
 
-/// Puts the Lua function `other_replicas()` before a script. It reads replica_try::expectation from the last argument.
-/// If it returns something, the script must return that.
+/// Puts the Lua function `other_replicas(writes)` before a script. It reads replica_try::expectation from the last
+/// argument. If it returns something, the script must return that. Each reply waits for replicas, so a script that
+/// writes nothing must call it too.
 [[nodiscard]] std::string with_replica_count(std::string_view script);
 
 /// What the writes of one client have found out about the replicas of a shard.

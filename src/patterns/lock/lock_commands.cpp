@@ -51,20 +51,20 @@ const script& extend_script() {
 
 // ARGV[2]: the lease; 0: no limit. Since version 7, it needs no right to PTTL: the server can compare the times (GT).
 const script& renew_script() {
-    static const base::immortal<script> text{
-        with_replica_count("if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
-                           "local other = other_replicas()\n"
-                           "if other then return other end\n"
-                           "local lease = tonumber(ARGV[2])\n"
-                           "if redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then\n"
-                           "  if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
-                           "  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')\n"
-                           "  return 1\n"
-                           "end\n"
-                           "local left = redis.call('PTTL', KEYS[1])\n"
-                           "if left < 0 or (lease > 0 and left >= lease) then return 1 end\n"
-                           "if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
-                           "return redis.call('PEXPIRE', KEYS[1], lease)")};
+    static const base::immortal<script> text{with_replica_count(R"(
+if redis.call('GET', KEYS[1]) ~= ARGV[1] then return other_replicas(false) or 0 end
+local other = other_replicas(true)
+if other then return other end
+local lease = tonumber(ARGV[2])
+if redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then
+  if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end
+  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')
+  return 1
+end
+local left = redis.call('PTTL', KEYS[1])
+if left < 0 or (lease > 0 and left >= lease) then return 1 end
+if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end
+return redis.call('PEXPIRE', KEYS[1], lease))")};
     return *text;
 }
 
@@ -74,8 +74,8 @@ const script& renew_script() {
 const script& claim_script() {
     static const base::immortal<script> text{with_replica_count(R"(
 local holder = redis.call('GET', KEYS[1])
-if holder ~= ARGV[1] and (holder or ARGV[3] == '0') then return 0 end
-local other = other_replicas()
+if holder ~= ARGV[1] and (holder or ARGV[3] == '0') then return other_replicas(false) or 0 end
+local other = other_replicas(true)
 if other then return other end
 local number = 1
 if KEYS[2] then

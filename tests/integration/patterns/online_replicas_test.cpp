@@ -101,6 +101,15 @@ TEST_P(online_replicas, do_not_include_one_that_has_died) {
     EXPECT_TRUE(invalidate(this, "k"));
 }
 
+TEST_P(online_replicas, are_counted_again_by_a_renewal_that_finds_the_key_gone) {
+    attach_replica();
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.acquire());
+    replica.kill9();
+    db.execute(del("l"));
+    EXPECT_EQ(failure_of(mine.extend(2h)), errc::lock_lost);
+}
+
 TEST_P(online_replicas, do_not_include_one_that_is_frozen_until_it_continues) {
     attach_replica();
     any_lock mine{this, {.lease = 1h}};
@@ -207,7 +216,7 @@ void expect_one_owner_through_a_failover(Test* test) {
     test->servers.kill_primary("l");
     test->servers.fail_over("l");
     any_lock second{test, {}};
-    EXPECT_FALSE(second.acquire(stretched(1s)));
+    EXPECT_FALSE(second.try_acquire());
     EXPECT_TRUE(first.extend(1h));
     EXPECT_TRUE(first.release());
     EXPECT_TRUE(second.acquire());
