@@ -13,7 +13,10 @@
 namespace valkeyxx::patterns {
 namespace {
 
-// A replica reports each second, so a lag of 3 s is silence. More replicas than expected are a negative number. Fewer
+// A replica reports each second, so a lag of 3 s is silence. The lag is -1 at the turn of a second, since the server
+// compares two clocks.
+//
+// More replicas than expected are a negative number. Fewer
 // are an error, since the client would keep any other reply back until they have confirmed it.
 constexpr std::string_view counting_lua = R"lua(
 local function replication_info()
@@ -26,7 +29,7 @@ local function other_replicas(writes)
   local is_told, info = pcall(replication_info)
   local online = 0
   if is_told and type(info) == 'string' then
-    for offset, lag in string.gmatch(info, 'state=online,offset=(%d+),lag=(%d+)') do
+    for offset, lag in string.gmatch(info, 'state=online,offset=(%d+),lag=(%-?%d+)') do
       if tonumber(lag) < 3 and tonumber(offset) >= tonumber(least_offset) then online = online + 1 end
     end
   end

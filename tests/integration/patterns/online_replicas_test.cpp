@@ -8,6 +8,7 @@
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/patterns/any_lock.hpp"
+#include "patterns/common/replica_rules.hpp"
 #include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
@@ -193,6 +194,17 @@ TEST_P(online_replicas, are_not_all_if_a_lock_waits_for_the_named_number) {
     EXPECT_EQ(thrown_by([&] { return mine.acquire(0ms); }), errc::timed_out);
     attach_replica();
     EXPECT_TRUE(mine.acquire());
+}
+
+TEST(count_of_replicas, goes_by_state_and_lag) {
+    client db{fresh<local_server>().url(patient)};
+    const std::string script = "local redis = {call = function() return ARGV[1] end}" +
+                               patterns::with_replica_count("return -(other_replicas(true) or 0)");
+    const auto count = [&](const std::string& line) { return db.execute<int>("EVAL", script, 0, line, "0 0 0"); };
+    EXPECT_EQ(count("slave0:state=online,offset=5,lag=-1"), 1);
+    EXPECT_EQ(count("slave0:state=online,offset=0,lag=2,type=replica"), 1);
+    EXPECT_EQ(count("slave0:state=online,offset=5,lag=3"), 0);
+    EXPECT_EQ(count("slave0:state=wait_bgsave,offset=0,lag=0"), 0);
 }
 
 // Like twemproxy before a primary with one replica.
