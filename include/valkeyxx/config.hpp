@@ -58,7 +58,9 @@ enum class full_policy : std::uint8_t {
 
 /// What happens to a command whose shard is known to be down.
 enum class down_policy : std::uint8_t {
-    wait,  ///< the command waits until the shard is back or has another primary, or until its deadline
+    /// the command waits until the shard is back or has another primary, or until its deadline. In a synchronous
+    /// client, only one thread does so once the outage is longer than the timeout
+    wait,
     fail,  ///< the command fails at once and has not run, unless the client sends it to find out if the shard is back
 };
 
