@@ -47,39 +47,36 @@ void replace_wrong_address(config& settings, const named_node& named, const time
     };
 }
 
-// Without redirects, a client still learns the primary from a read that a replica has redirected, and then writes
-// there. A bound on staleness turns that off, and means nothing else for a client that knows no replicas.
-void keep_at_server(config& settings) {
+// The program reads at the single server that it is given, whatever its role.
+void use_named_server(config& settings, redirects rule) {
     if (settings.cluster || !settings.service.empty()) return;
-    settings.max_redirects = 0;
-    if (settings.replicas.empty()) settings.max_staleness = std::chrono::hours{1};
+    if (rule == redirects::refused) settings.max_redirects = 0;
+    if (!settings.replicas.empty() || settings.reads != read_from::primary) return;
+    settings.may_be_cluster = settings.read_own_writes = false;
+    settings.max_staleness = {};
+    settings.reads = read_from::prefer_replica;
 }
 
-// Valkey 8 answers reads only after READONLY, which older servers refuse. And a refused write is not worth repeating.
+// A write that a replica has refused is not worth repeating.
 void adapt_to_replica(config& settings, node_link& link, const time_limit& limit) {
     const auto role = link.run(raw("ROLE").within(limit.left()));
     if (!role || role->size() == 0 || role->view()[0].text() != "slave") return;
-    if (link.run(raw("READONLY").within(limit.left()))) settings.on_connect.push_back({"READONLY"});
     settings.retries = settings.retries & ~retry_on::topology;
 }
 
 }  // namespace
 
-any_client::any_client(config settings, std::optional<time_limit> limit)
-    : settings_{std::move(settings)}, limit_{limit} {
+any_client::any_client(config settings, std::optional<time_limit> limit, redirects rule)
+    : settings_{std::move(settings)}, limit_{limit}, redirects_{rule} {
     const auto& seeds = settings_.seeds;
     const bool socket = !seeds.empty() && seeds.front().is_unix_socket();  // never a cluster
-    if (!settings_.service.empty() || socket || !settings_.replicas.empty()) return;
-    if (seeds.size() == 1) {
+    if (!settings_.service.empty() || socket || !settings_.replicas.empty()) {
+        use_named_server(settings_, rule);
+    } else if (seeds.size() == 1) {
         unasked_.emplace(for_first_contact(settings_), seeds.front());
     } else {
         settings_.cluster = true;
     }
-}
-
-any_client::any_client(config settings, redirects rule) : any_client{std::move(settings)} {
-    redirects_ = rule;
-    if (rule == redirects::refused && !unasked_) keep_at_server(settings_);
 }
 
 const named_node* any_client::named(const time_limit& limit, const std::string& command) {
@@ -93,10 +90,8 @@ const named_node* any_client::named(const time_limit& limit, const std::string& 
             throw exception{why};
         }
         if (named_) settings_.cluster = true;
-        if (!settings_.cluster && redirects_ == redirects::refused) {
-            keep_at_server(settings_);
-            adapt_to_replica(settings_, *unasked_, limit);
-        }
+        use_named_server(settings_, redirects_);
+        if (!settings_.cluster && redirects_ == redirects::refused) adapt_to_replica(settings_, *unasked_, limit);
         const bool may_change = named_ && (named_->refusal || named_->is_busy || !named_->listed);
         if (!may_change) unasked_.reset();
     }
@@ -105,11 +100,7 @@ const named_node* any_client::named(const time_limit& limit, const std::string& 
 
 client& any_client::get(const time_limit& limit) {
     if (nodes_) return *nodes_;
-    if (server_) {
-        const std::string why = redirects_ == redirects::refused ? departure_of(*server_, settings_) : "";
-        if (!why.empty()) throw exception{error{errc::unknown_node, why}};
-        return *server_;
-    }
+    if (server_) return *server_;
     if (const named_node* node = named_ ? &*named_ : named(limit)) {
         if (node->refusal) throw exception{*node->refusal};
         replace_wrong_address(settings_, *node, limit);
@@ -129,13 +120,6 @@ situation any_client::situation_for(std::optional<endpoint> address) const {
 
 client any_client::take() && {
     return with([](client& made) { return std::move(made); });
-}
-
-std::string departure_of(const client& server, const config& settings) {
-    if (settings.cluster || !settings.service.empty() || !settings.replicas.empty()) return "";
-    const endpoint& named = settings.seeds.front();
-    return has_left(server, named) ? named.text() + " has become a replica: connect to it again, or to its primary"
-                                   : "";
 }
 
 any_client connected(const config& settings, redirects rule) {

@@ -24,8 +24,9 @@ class any_client {
   public:
     /// Does not connect.
     /// @param limit  of with(), if it runs a single command. Finding out what the server is, is part of it
-    explicit any_client(config settings, std::optional<time_limit> limit = std::nullopt);
-    any_client(config settings, redirects rule);
+    explicit any_client(config settings, std::optional<time_limit> limit = std::nullopt,
+                        redirects rule = redirects::followed);
+    any_client(config settings, redirects rule) : any_client{std::move(settings), std::nullopt, rule} {}
 
     /// Returns the result of `use(client&)`.
     template <class Use>
@@ -49,16 +50,12 @@ class any_client {
   private:
     config settings_;
     std::optional<time_limit> limit_;
-    redirects redirects_ = redirects::followed;
+    redirects redirects_;
     std::optional<named_node> named_{};
     std::optional<node_link> unasked_{};  // to the only host, until it has answered
     std::optional<cluster> nodes_{};
     std::optional<client> server_{};
 };
-
-/// After PUBLISH, the client of a single server follows a demoted server to its primary even if it refuses redirects.
-/// Returns why it must not be used then; else empty.
-std::string departure_of(const client& server, const config& settings);
 
 /// An any_client that is connected. Throws `exception`.
 any_client connected(const config& settings, redirects rule = redirects::followed);

@@ -32,23 +32,18 @@ config settings_for_node(config settings, const endpoint& address) {
     settings.seeds = {address};
     settings.address_remap = {};
     settings.max_redirects = 0;
+    settings.reads = read_from::prefer_replica;  // whatever its role
     settings.retries = retry_on::nothing;
     settings.repeat = repeat_policy::at_most_once;
     settings.limit_by_latency = false;
     settings.cache = {};
     // These need several nodes.
-    settings.cluster = false;
+    settings.cluster = settings.may_be_cluster = false;
     settings.service.clear();
     settings.replicas.clear();
-    settings.reads = read_from::primary;
     settings.read_own_writes = false;
     settings.max_staleness = {};
     return settings;
-}
-
-bool has_left(const client& server, const endpoint& address) {
-    const auto known = server.topology();
-    return !known->shards().empty() && known->shards().front().primary.address != address;
 }
 
 config with_sentinel_access(config settings) {
@@ -64,18 +59,10 @@ config with_sentinel_access(config settings) {
 }
 
 node_link::node_link(config settings, endpoint address)
-    : address_{std::move(address)}, settings_{settings_for_node(std::move(settings), address_)} {
-    clients_.emplace_back(settings_);
-}
-
-// After a REDIRECT, a client sends all that has no target to the primary.
-client& node_link::server() {
-    if (has_left(clients_.back(), address_)) clients_.emplace_back(settings_);
-    return clients_.back();
-}
+    : address_{std::move(address)}, server_{settings_for_node(std::move(settings), address_)} {}
 
 result<value> node_link::run(const command<value>& c) {
-    auto reply = clients_.back().try_execute(c, on(address_));
+    auto reply = server_.try_execute(c, on(address_));
     if (!reply) return in_words_of_server(reply.error());
     return reply;
 }
@@ -87,7 +74,7 @@ node_answers node_link::ask(std::span<const question> questions, std::chrono::mi
         all.add(raw(std::span{words}).within(limit), on(address_));
     }
     const auto start = std::chrono::steady_clock::now();
-    const auto done = clients_.back().execute(all);
+    const auto done = server_.execute(all);
     node_answers answers{
         .round_trip = std::chrono::ceil<std::chrono::microseconds>(std::chrono::steady_clock::now() - start),
         .answered_at = std::chrono::system_clock::now()};

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <list>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,8 +36,6 @@ bool has_keys(std::span<const std::string_view> words, client& server, const tim
 /// The settings of a client, synchronous or not, for this address alone. It does not retry. Give its commands the
 /// target on(address).
 config settings_for_node(config settings, const endpoint& address);
-/// Whether the client of a single server has been redirected from this address to a primary.
-bool has_left(const client& server, const endpoint& address);
 /// Replaces the user, password and TLS options for servers by those for sentinels.
 config with_sentinel_access(config settings);
 
@@ -52,13 +49,12 @@ class node_link {
     result<value> run(const command<value>& c);
     /// Sends all questions at once.
     node_answers ask(std::span<const question> questions, std::chrono::milliseconds limit);
-    /// For transactions, sessions, subscribers and monitors. Not thread-safe.
-    [[nodiscard]] client& server();
+    /// For transactions, sessions, subscribers and monitors.
+    [[nodiscard]] client& server() noexcept { return server_; }
 
   private:
     endpoint address_;
-    config settings_;
-    std::list<client> clients_;  // the last one is used; sessions may still refer to the others
+    client server_;
 };
 
 }  // namespace valkeyxx::cli

@@ -122,7 +122,8 @@ class command_runner::state {
     kept_connection* kept() {
         if (choices_.to) return has_one_node() ? choices_.kept : nullptr;
         const config& settings = servers_.settings();
-        const bool fits = !has_several(on_all_nodes()) && settings.reads == read_from::primary &&
+        const bool is_single = !settings.cluster && settings.service.empty() && settings.replicas.empty();
+        const bool fits = !has_several(on_all_nodes()) && (is_single || settings.reads == read_from::primary) &&
                           settings.repeat != repeat_policy::exactly_once;
         return fits ? choices_.kept : nullptr;
     }

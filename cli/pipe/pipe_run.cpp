@@ -82,8 +82,6 @@ bool pipe_run::tell_of_other_nodes() {
 }
 
 placement pipe_run::choose_place(std::span<const std::string_view> words) {
-    if (auto why = departure_of(to_.selected(), to_.settings()); !why.empty())
-        return {.where = place::refused, .refusal = std::move(why)};
     auto placed = place_of(words, to_.scope(), in_transaction_);
     if (placed.where == place::named_unless_keys) {
         const time_limit limit{to_.settings().command_timeout};

@@ -95,7 +95,7 @@ key_scan_options scan::options(bool unique) const {
 }
 
 int scan::run() const {
-    auto all = connected(connection_.settings());
+    auto all = connected(connection_.settings(), redirects::refused);
     const bool one_server = all.of_cluster() == nullptr;
     client nodes = std::move(all).take();
     return run(nodes, one_server);

@@ -209,6 +209,7 @@ struct config {
     /// URL: blocking_check_interval
     std::chrono::milliseconds blocking_check_interval{3000};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.
+    /// With 0, the client of a single server uses no other address than that of its URL.
     /// URL: max_redirects
     int max_redirects = 1000;
     /// Whether the client repeats a command whose reply was lost.
@@ -299,7 +300,8 @@ struct config {
     /// URL: ping_interval
     std::chrono::milliseconds ping_interval{10'000};
 
-    /// Which nodes answer commands that only read. For anything but `primary`, the client of a single server needs
+    /// Which nodes answer commands that only read. With `prefer_replica` and no `replicas`, a single server answers
+    /// them even if it is a replica. For the other policies but `primary`, the client of a single server needs
     /// `replicas`.
     /// URL: read_from=primary|prefer_replica|...
     read_from reads = read_from::primary;

@@ -35,10 +35,17 @@ void check_layout(const config& settings, layout servers) {
             "config::seeds has " + std::to_string(settings.seeds.size()) +
             " addresses, but a single server has one: use valkeyxx::cluster for a cluster, or cluster=yes in the URL");
     }
-    if (settings.reads != read_from::primary && settings.replicas.empty()) {
-        refuse(
-            "config::reads must be read_from::primary for a client of a single server, unless config::replicas has "
-            "the addresses of its replicas (in a URL: replicas=host:port,host:port)");
+    if (settings.reads == read_from::primary || !settings.replicas.empty()) return;
+    const char* const way =
+        "config::replicas has the addresses of its replicas (in a URL: replicas=host:port,host:port)";
+    if (settings.reads != read_from::prefer_replica) {
+        refuse(std::string{"config::reads must be primary or prefer_replica for a client of a single server, unless "} +
+               way);
+    }
+    if (settings.max_staleness.count() != 0 || settings.read_own_writes) {
+        refuse(std::string{"with read_from::prefer_replica, a single server answers reads whatever its role, so "
+                           "max_staleness and read_own_writes cannot be kept unless "} +
+               way);
     }
 }
 

@@ -156,9 +156,13 @@ void handshake::ask_favours(round& r) {
 // Optional: older servers do not support it.
 void handshake::want_redirect(round& r) {
     if (!settings_.wants_redirect || settings_.words != greeting::all) return;
-    if (!fell_back_) {  // otherwise it was sent with HELLO
+    if (!fell_back_ && settings_.redirects != redirected::nothing) {  // after a fallback, it was sent with HELLO
         append(r, {"CLIENT", "CAPA", "redirect"});
-        expected_.push_back(expect::optional);
+        expected_.push_back(expect::redirect);
+    }
+    if (!fell_back_ && settings_.redirects == redirected::writes) {
+        append(r, {"READONLY"});
+        expected_.push_back(expect::readonly);
     }
     if (expected_.front() == expect::hello || settings_.must_be_primary) return;  // both report the role
     append(r, {"ROLE"});
@@ -286,6 +290,7 @@ handshake::status handshake::on_hello(reply_view reply) {
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
         server_ = server_version{resp::field(reply, "version").text()};
         at_replica_ = resp::is_replica_role(resp::field(reply, "role").text());
+        has_told_role_ = !resp::field(reply, "role").text().empty();
         in_cluster_ = resp::field(reply, "mode").text() == "cluster";
         if (settings_.words != greeting::all) {
             not_tracking_ = "not requested, since the server has closed connections during the full handshake";
@@ -339,6 +344,12 @@ handshake::status handshake::on_reply(reply_view reply) {
         case expect::alive:
             if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
+        case expect::readonly:
+            reads_at_replica_ = !reply.is_error();
+            break;
+        case expect::redirect:
+            takes_redirects_ = !reply.is_error();
+            [[fallthrough]];
         case expect::optional:
             peer_.client(reply, is_refusal_by_server(reply));
             incomplete_ = incomplete_ || is_refused_for_now(reply);
@@ -367,7 +378,8 @@ handshake::status handshake::on_reply(reply_view reply) {
             break;
         case expect::told_role:
             peer_.role(reply, is_refusal_by_server(reply));
-            at_replica_ = reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text());
+            has_told_role_ = reply.is_aggregate() && !reply.empty();
+            at_replica_ = has_told_role_ && resp::is_replica_role(reply[0].text());
             break;
         case expect::node_id:
             on_node_id(reply);

@@ -47,6 +47,12 @@ enum class run_id_wish : std::uint8_t {
     always,
 };
 
+enum class redirected : std::uint8_t {
+    all,
+    writes,  ///< READONLY follows, which the server may refuse
+    nothing,
+};
+
 /// What the handshake sends.
 struct handshake_settings {
     std::string username = {};     ///< empty: the server's default user
@@ -56,8 +62,11 @@ struct handshake_settings {
     int database = 0;              ///< sent with SELECT, unless it is 0
     bool resp3 = true;             ///< ask for RESP3 first
     bool readonly = false;         ///< send READONLY, so that a replica answers reads
-    /// Send CLIENT CAPA redirect, so that a replica redirects commands to its primary (Valkey 8).
+    /// Find out the role, and send CLIENT CAPA redirect, so that a replica redirects commands to its primary (Valkey
+    /// 8).
     bool wants_redirect = false;
+    /// With `wants_redirect`: which commands a replica is to redirect.
+    redirected redirects = redirected::all;
     /// Refuse a node whose ROLE is not that of a primary. If the user may not run ROLE, the node counts as a primary.
     bool must_be_primary = false;
     /// Make the server track the keys that CLIENT CACHING selects, if it supports RESP3: see tracking().
@@ -125,6 +134,11 @@ class handshake {
     [[nodiscard]] server_version server() const noexcept { return server_; }
     /// Whether the server has reported that it is a replica, once done. Known if `wants_redirect` is set.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
+    [[nodiscard]] bool has_told_role() const noexcept { return has_told_role_; }
+    /// Whether the server has accepted CLIENT CAPA redirect.
+    [[nodiscard]] bool takes_redirects() const noexcept { return takes_redirects_; }
+    /// Whether it has accepted the READONLY of redirected::writes.
+    [[nodiscard]] bool reads_at_replica() const noexcept { return reads_at_replica_; }
     /// Whether HELLO has said that the server runs in cluster mode.
     [[nodiscard]] bool in_cluster() const noexcept { return in_cluster_; }
     /// The reply to CLUSTER MYID; empty: there was none.
@@ -154,6 +168,8 @@ class handshake {
         named,
         alive,  ///< anything but a refusal of the connection
         optional,
+        redirect,  ///< optional
+        readonly,  ///< anything
         role,
         told_role,  ///< the role, or an error
         tracking,
@@ -208,6 +224,9 @@ class handshake {
     bool sent_commands_ = false;
     std::size_t ran_ = 0;  // of the commands
     bool at_replica_ = false;
+    bool has_told_role_ = false;
+    bool takes_redirects_ = false;
+    bool reads_at_replica_ = false;
     bool in_cluster_ = false;
     bool is_unidentified_ = false;
     bool is_anonymous_ = false;

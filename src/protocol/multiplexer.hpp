@@ -46,7 +46,9 @@ enum class entry_kind : std::uint8_t {
     replicas,    ///< the reply to WAIT or INFO belongs to whoever asks whether replicas have the writes
     history,     ///< the reply to the INFO before a confirmed write: see write_history
     last_id,     ///< the reply to a question for the next `blocking` request: see features::blocking_call
+    role,        ///< the reply to a question for the role of the server: see role_guard
     blocking,    ///< as `request`, but after a null reply the request may be sent again
+    withheld,    ///< as `role`, but sent in place of the owner's request
     large,       ///< as `request`, but its bytes may still be sent from the owner's memory
     plain_part,  ///< as `request`, but for a part of a pipeline or split command that has no state yet
     plain,       ///< the same for a single command

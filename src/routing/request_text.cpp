@@ -45,16 +45,6 @@ std::string_view name_in(const std::vector<std::string_view>& words) noexcept {
     return known != nullptr ? known->name : words[0];
 }
 
-bool may_change_keys(const command_facts& facts, std::string_view request) {
-    if (facts.info->has(command_flags::readonly)) return false;
-    if (facts.route != key_route::any || facts.info->has(command_flags::write)) return true;
-    if (facts.info->keys.empty() && facts.info->id != command_id::raw) return false;
-    const auto words = words_of(request);
-    std::vector<std::uint32_t> positions;
-    const key_search keys = find_keys(*facts.info, words, positions);
-    return keys == key_search::found || keys == key_search::not_known;
-}
-
 std::vector<std::string_view> queued_in(std::string_view transaction) {
     std::vector<std::string_view> queued;
     std::string_view rest = transaction.substr(request_size(transaction));  // after MULTI

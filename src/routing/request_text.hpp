@@ -27,9 +27,6 @@ const listed_command* listed(const std::vector<std::string_view>& words) noexcep
 /// The name of that command: that of the table, or else as the user has written it.
 std::string_view name_in(const std::vector<std::string_view>& words) noexcept;
 
-/// Whether the request may change keys. Does not rely on the route, which is `any` if the caller has chosen the nodes.
-bool may_change_keys(const command_facts& facts, std::string_view request);
-
 /// The requests between MULTI and EXEC.
 std::vector<std::string_view> queued_in(std::string_view transaction);
 

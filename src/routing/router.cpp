@@ -277,7 +277,7 @@ void router::moved(std::uint16_t slot, node_id to) {
     give(slot, to);
 }
 
-void router::replace_primary(node_id by, bool for_command) {
+void router::replace_primary(node_id by) {
     if (heads_.size() != 1 || heads_[0] == by) return;
     if (nodes_[by].role != role::replica) {
         shards_[0].replicas.push_back(by);
@@ -289,7 +289,7 @@ void router::replace_primary(node_id by, bool for_command) {
     if (namesake != by) forget_replica(namesake);
     if (chosen_ == namesake) chosen_ = by;
     if (default_ == namesake) default_ = by;
-    if (for_command || only_reader_ == no_node || only_reader_ == namesake) named_replica_ = only_reader_ = no_node;
+    if (named_replica_ == namesake) named_replica_ = no_node;
 }
 
 void router::describe(node_id node, const node_info& info) {
@@ -305,20 +305,6 @@ void router::forget_replica(node_id node) noexcept {
     leaving.successor = heads_[leaving.shard];
     leaving.role = role::none;
     leaving.shard = no_shard;
-}
-
-bool router::reads_where_named(node_id refused_by, node_id primary) {
-    if (refused_by != named_replica_) return false;
-    if (only_reader_ != no_node) return true;
-    if (primary == no_node || primary == refused_by) return false;
-    replace_primary(primary);
-    named_replica_ = only_reader_ = default_ = refused_by;
-    return true;
-}
-
-void router::read_by_policy() noexcept {
-    named_replica_ = only_reader_ = no_node;
-    default_ = primary(0);
 }
 
 bool router::promoted(node_id replica) {

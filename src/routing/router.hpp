@@ -83,8 +83,7 @@ class router {
     /// the whole shard has a new primary. Otherwise only this slot has migrated.
     void moved(std::uint16_t slot, node_id to);
     /// For a single shard: this node has replaced its primary. Another node with its address leaves the topology.
-    /// @param for_command  a command has led there, so that only_reader() ends. Otherwise it ends only with its address
-    void replace_primary(node_id by, bool for_command = true);
+    void replace_primary(node_id by);
     /// For a single shard: subscriptions stay at this former primary. `no_node`: they go to the primary.
     void keep_listeners_at(node_id former) noexcept { with_listeners_ = former; }
     [[nodiscard]] node_id former_with_listeners() const noexcept { return with_listeners_; }
@@ -94,23 +93,12 @@ class router {
     }
     /// For a single shard: a former primary is no replica of it any more.
     void forget_replica(node_id node) noexcept;
-    /// The single server in the configuration was a replica from the start. It answers all reads until the first write,
-    /// or until replace_primary() is called for another command.
-    void begin_at_replica(node_id named) noexcept { named_replica_ = has_written_ ? no_node : named; }
-    /// A write has started, perhaps before the first connection.
-    void note_write() noexcept {
-        has_written_ = true;
-        if (only_reader_ == no_node) named_replica_ = no_node;
+    /// The single server in the configuration was a replica from the start.
+    void begin_at_replica(node_id named) noexcept { named_replica_ = named; }
+    /// That server, if the client has left it for its primary; else `no_node`.
+    [[nodiscard]] node_id left_replica() const noexcept {
+        return named_replica_ != no_node && is_replica(named_replica_) ? named_replica_ : no_node;
     }
-    [[nodiscard]] bool has_written() const noexcept { return has_written_; }
-    [[nodiscard]] bool is_named_replica(node_id node) const noexcept { return node == named_replica_; }
-    /// That server has refused a read, since the connection needs READONLY, and has named its primary. False: the node
-    /// is no such replica.
-    [[nodiscard]] bool reads_where_named(node_id refused_by, node_id primary);
-    /// That replica, after its first such read; `no_node`: the policy decides which node answers reads.
-    [[nodiscard]] node_id only_reader() const noexcept { return only_reader_; }
-    /// There is a write, or that replica refuses reads: from now on, the policy decides.
-    void read_by_policy() noexcept;
     /// A replica reports that it is a primary: its shard has failed over to it. False if the node is not known as a
     /// replica.
     bool promoted(node_id replica);
@@ -291,8 +279,6 @@ class router {
     node_id default_ = no_node;
     node_id chosen_ = no_node;  // the last argument of set_default_node()
     node_id named_replica_ = no_node;
-    node_id only_reader_ = no_node;
-    bool has_written_ = false;
     node_id with_listeners_ = no_node;
     std::uint64_t adoptions_ = 0;
     std::uint64_t terms_ = 0;  // see node_reads::term

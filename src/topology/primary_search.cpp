@@ -89,7 +89,8 @@ auto primary_search::next_questions() -> std::vector<address> {
     for (address at = 0; at < in_url_; ++at) ask(at);
     for (const answer& said : answers_) {
         // A replica without REDIRECT may be a copy that is not meant to lead writes to its primary.
-        const bool is_offered = follows_names() && (what != sign::read_only || said.redirects);
+        const bool is_offered =
+            where_.follows_redirects && follows_names() && (what != sign::read_only || said.redirects);
         if (is_offered && said.follows != where_.primary && asked_.size() <= in_url_ + most_named) ask(said.follows);
     }
     // A listed replica that is taken for the primary would answer reads with old data.

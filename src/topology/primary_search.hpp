@@ -52,7 +52,8 @@ class primary_search {
         bool is_connected =
             false;             ///< it has connections to the primary. Otherwise its next one is as good as a search
         bool can_ask = false;  ///< the shared one is ready, or is being opened for the question
-        bool means_replica = false;  ///< the URL has led to a replica from the start, and the client is still there
+        bool means_replica = false;     ///< the URL has led to a replica from the start, and the client is still there
+        bool follows_redirects = true;  ///< otherwise only the URL leads to another server
     };
 
     enum class role : std::uint8_t {
@@ -65,7 +66,7 @@ class primary_search {
         enum role role = role::no_answer;
         std::string run_id = {};
         address follows = no_address;  ///< the primary of a replica, if it tells
-        bool redirects = false;        ///< it has told that by a REDIRECT
+        bool redirects = false;        ///< it sends writes there, with REDIRECT
     };
     struct outcome {
         sign cause = sign::lost;

@@ -123,6 +123,7 @@ void connection::write_queued() noexcept {
     for (request* const r : queue_.take_all()) {
         r->move_to(request::place::nowhere);
         try {
+            role_.before(*r);
             write_or_hold(*r);
         } catch (const std::bad_alloc&) {
             not_taken(*r);
@@ -253,7 +254,8 @@ bool connection::abandon(request& r) noexcept {
     }
     limit_.leave(r.wire_size());
     if (!is_written) queue_.remove(r);
-    if (!is_written || !writer_.abandon(r)) return false;
+    const bool is_withheld = is_written && mux_.kind_at(r.position) == protocol::entry_kind::withheld;
+    if (!is_written || !writer_.abandon(r) || is_withheld) return false;
     if (r.is_from_user() && !routing::only_reads(r.facts()))
         after_given_up_write_ = std::max(after_given_up_write_, r.position + 1);
     return true;
@@ -321,6 +323,7 @@ void connection::probe(std::string_view key) {
     }
     // For the requests that follow: submit() does not check a connection that has something to write.
     ask_if_unchecked(io::clock::now());
+    role_.ask_if_due();
     tracking_.probe(key);
 }
 
@@ -429,6 +432,8 @@ void connection::became_ready() {
     ++context_.counters().connects;
     if (context_.is_synchronous()) socket_.allow_blocking();
     const protocol::handshake& done = handshake_.accept(record_.ready_at());
+    role_.begin(done);
+    if (done.at_replica()) context_.node_listener().at_replica(*this);
     record_.tell_ready();
     if (wants_tracking()) tracking_.begin(done);
     handshake_.finish();
@@ -445,7 +450,7 @@ void connection::became_ready() {
 // The reads in the queue were routed before the last connection ended. The server may have restarted without its data.
 bool connection::is_unfit_replica() const noexcept {
     const routing::router& router = context_.router();
-    return router.is_replica(node_) && router.only_reader() != node_ && !routing::may_be_read(router, node_);
+    return router.is_replica(node_) && !routing::may_be_read(router, node_);
 }
 
 // --- the end ---
@@ -587,9 +592,10 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == protocol::entry_kind::question;
         if (entry.owner != nullptr && is_request) {
+            const bool is_withheld = entry.kind() == protocol::entry_kind::withheld;
             all.add({.who = entry.owner,
-                     .sent = mux_.sent(entry) && !has_only_asked,
-                     .begun = mux_.begun(entry, entry.owner->sent_size())});
+                     .sent = !is_withheld && mux_.sent(entry) && !has_only_asked,
+                     .begun = !is_withheld && mux_.begun(entry, entry.owner->sent_size())});
         } else if (entry.owner != nullptr && entry.kind() == protocol::entry_kind::multi) {
             all.add({entry.owner, false});
         }
@@ -629,6 +635,7 @@ void connection::shut_down() noexcept {
     writer_.reset();
     history_.reset();
     tracking_.reset();
+    role_.reset();
     out_.reset();
     limit_.leave_all();  // after out_.reset(), which returns the bytes of requests that were given up
     liveness_.reset();

@@ -32,6 +32,7 @@
 #include "client/connection/lifecycle/connection_record.hpp"
 #include "client/connection/lifecycle/handshaker.hpp"
 #include "client/connection/lifecycle/liveness_check.hpp"
+#include "client/connection/lifecycle/role_guard.hpp"
 #include "client/connection/plain_io.hpp"
 #include "client/connection/push_listener.hpp"
 #include "client/connection/receiving/cache_tracking.hpp"
@@ -150,6 +151,7 @@ class connection final : public std::enable_shared_from_this<connection>,
             ask_if_too_late(r);
         if (exclusive_) [[unlikely]]
             history_.before(r);
+        role_.before(r);
         r.wire.on = this;
         limit_.enter(r.wire_size());
         try {
@@ -167,7 +169,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void submit_question(request& r, bool asking);
     /// Whether this many plain requests, of `bytes` bytes together, may be added.
     [[nodiscard, gnu::always_inline]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
-        return state_ == state::ready && !queue_.is_parked() && limit_.open_to(backlog() + commands - 1, bytes);
+        return state_ == state::ready && !queue_.is_parked() && !role_.needs_tracking() &&
+               limit_.open_to(backlog() + commands - 1, bytes);
     }
     /// Adds one of them. False: there is no room for it.
     [[nodiscard, gnu::always_inline]] bool add_plain(request& r) noexcept {
@@ -200,7 +203,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     io::time_point track_overdue(io::time_point now) noexcept;
     /// Whether check_after_rest() must be called before a command is written. If the connection already has something
     /// to write, it need not be checked.
-    [[nodiscard]] bool may_have_ended() noexcept { return !marked_ && has_rested(); }
+    [[nodiscard]] bool may_have_ended() noexcept { return !marked_ && (has_rested() || role_.is_due(used_at_)); }
     /// Whether nothing was submitted for a while; from now on, this is false. A thread that is busy with other
     /// connections does not notice the end of this one. look_for_end() finds it before a command is lost.
     [[nodiscard]] bool has_rested() noexcept {
@@ -209,7 +212,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// If nothing is in flight, and the peer has closed the connection, closes it here, too. Costs a system call.
     void look_for_end();
-    /// The same, and ask_if_unchecked().
+    /// The same, and the checks that are due: ask_if_unchecked(), and that of the role.
     void check_after_rest();
     /// Whether the two requests before this one were given up, too, and have no reply yet. Requires that it is in
     /// flight.
@@ -384,6 +387,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::string own_address() const;
     /// The result of its handshake. Requires ready().
     [[nodiscard]] const handshaker& greeting() const noexcept { return handshake_; }
+    [[nodiscard]] role_guard& role() noexcept { return role_; }
+    [[nodiscard]] const role_guard& role() const noexcept { return role_; }
     [[nodiscard]] io::time_point ready_at() const noexcept { return record_.ready_at(); }
     /// The position of the oldest command without a reply.
     [[nodiscard]] std::uint64_t oldest() const noexcept { return mux_.front(); }
@@ -551,7 +556,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     void write(request& r, bool asking) {
         if (r.waited.reason != wait_reason::none) [[unlikely]]
             note_end_of_wait(r);
-        if (request_writer::is_needed_for(r, asking)) [[unlikely]] {
+        if (role_.is_replica() && role_.withholds(r)) [[unlikely]] {
+            role_.write_in_place_of(r);
+        } else if (request_writer::is_needed_for(r, asking)) [[unlikely]] {
             writer_.write(r, asking);
         } else if (!r.borrows() && out_.try_copy(r.bytes())) [[likely]] {
             r.position = mux_.add(&r, r.bytes().size());
@@ -590,6 +597,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         limit_.leave(whose->wire_size());
         if (distrusts_writes_ && context_.request_listener().loses_reply(*whose, reply)) [[unlikely]]
             return;
+        if (role_.is_replica() && !reply.is_error() && role_.discards_reply_to(*whose)) [[unlikely]]
+            return context_.request_listener().withheld(*whose);
         context_.replied(*whose, reply);
     }
     void blocking_reply(request* whose, reply_view reply);
@@ -634,6 +643,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     send_buffer out_{*this, context_, mux_, socket_, limit_};
     connector connector_{*this, context_, *this, socket_};
     connection_record record_{*this, context_, mux_, out_};
+    role_guard role_{*this, context_, out_};
     cache_tracking tracking_{*this, context_, out_};
     write_history history_{*this, context_, mux_, out_, queue_};
     request_writer writer_{*this, context_, liveness_, mux_, out_, queue_, record_, tracking_};

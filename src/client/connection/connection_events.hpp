@@ -37,6 +37,8 @@ class request_events {
     virtual void track(request& r, connection& on, std::uint64_t position) noexcept = 0;
     /// The server has replied with an error.
     virtual void rejected(request& r, std::string_view text) noexcept = 0;
+    /// The request has not run, since its server was known as a replica: see role_guard.
+    virtual void withheld(request& r) noexcept = 0;
     /// A request with an order_entry has a reply. True: it has run too early, and will be sent again.
     virtual bool has_overtaken(request& r, reply_view reply) noexcept = 0;
     /// A server that was replaced has replied. True: it has run a write, which counts as a lost reply.

@@ -7,6 +7,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/connection/connection.hpp"
+#include "command_core/table.hpp"
 #include "io/stream.hpp"
 #include "resp/server_error.hpp"
 #include "resp/size_reply.hpp"
@@ -50,6 +51,8 @@ void connection::look_for_end() {
 void connection::check_after_rest() {
     look_for_end();
     ask_if_unchecked(context_.called_at());
+    role_.note(info_of(last_plain_write_));
+    role_.ask_if_due();
     report_publishing();
 }
 
@@ -218,6 +221,13 @@ inline void connection::take(reply_view reply) {
             return;
         case protocol::entry_kind::history:
             history_.answered(reply);
+            return;
+        case protocol::entry_kind::role:
+        case protocol::entry_kind::withheld:
+            role_.answered(reply);
+            if (entry.owner == nullptr) return;
+            limit_.leave(entry.owner->wire_size());
+            context_.request_listener().withheld(*entry.owner);
             return;
         case protocol::entry_kind::last_id:
             context_.note_reply(command_id::xrevrange, node_);
@@ -433,7 +443,9 @@ void connection::take_text() {
     if (whose == nullptr) return;  // given up meanwhile
     limit_.leave(whose->wire_size());
     const resp::string_in_buffer* const text = in_.text_in_buffer();
-    if (text == nullptr) {
+    if (role_.is_replica() && role_.discards_reply_to(*whose)) {
+        context_.request_listener().withheld(*whose);
+    } else if (text == nullptr) {
         context_.replied(*whose, in_.take_text());
     } else if (text->text().empty()) {
         context_.request_listener().unreadable(*whose, resp::too_small(whose->buffer().size(), text->size() - 2));

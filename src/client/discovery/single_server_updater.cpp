@@ -7,6 +7,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "protocol/run_id_memory.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/program_error.hpp"
 #include "topology/node_facts.hpp"
@@ -72,12 +73,33 @@ void single_server_updater::stop() noexcept {
     timer_queue::remove(*this);
 }
 
+void single_server_updater::began_at_replica(const connection& c) noexcept {
+    is_at_named_replica_ = true;
+    named_replica_redirects_ = c.role().takes_redirects();
+    engine_.router().begin_at_replica(c.node());
+    if (engine_.settings().reads != read_from::primary || engine_.connect_state_of(c.node()).in_cluster == true) return;
+    engine_.report().warn("url_names_replica", errc::invalid_argument,
+                          "the URL leads to a replica, so reads go to its primary or fail: to read from this server, "
+                          "set read_from=prefer_replica",
+                          &c.at());
+}
+
+// A user who names a replica has chosen where to publish and listen. But notifications come from the primary, if the
+// replica would send a read there, too.
+bool single_server_updater::means_replica() const noexcept {
+    const subscription_service* const messages = engine_.subscriptions();
+    const bool follows = named_replica_redirects_ && engine_.settings().reads == read_from::primary;
+    return is_at_named_replica_ && !(follows && messages != nullptr && messages->has_notifications());
+}
+
 // --- signs ---
 
 routing::successor single_server_updater::refused(connection& on, const routing::redirect& said, const request& r) {
     const bool redirects = said.kind == routing::rejection::redirect;
     const search::address named = redirects && said.target ? address_of(*said.target, on.node()) : search::no_address;
     if (!redirects) script_key_ = said.of_script ? std::optional{first_key_of_script(r)} : std::nullopt;
+    on.role().doubt();
+    if (connection* const shared = engine_.nodes().shared_connection(on.node())) shared->role().doubt();
     // The search does not reach it, and it may be the only connection at a wrong server.
     const auto now = io::clock::now();
     const bool keeps_refusing = engine_.router().status(on.node()).has_refused_for_long(now);
@@ -124,14 +146,14 @@ void single_server_updater::connected(const connection& c) {
     const connection* const shared = engine_.nodes().shared_connection(c.node());
     const bool has_moved =
         shared != nullptr && shared->ready() && protocol::are_different_servers(server_of(*shared), newest_run_id_);
-    if (has_moved && !means_replica_) check(c.node(), topology::reliance::listening);
+    if (has_moved && !means_replica()) check(c.node(), topology::reliance::listening);
     primary_down(c.node(), io::clock::now());
 }
 
 void single_server_updater::listens_at_replica(const connection& link) {
     if (link.node() == engine_.router().former_with_listeners()) {
         staying_.check_soon();
-    } else if (link.node() == primary() && !means_replica_) {
+    } else if (link.node() == primary() && !means_replica()) {
         doubt({.what = sign::replica, .run_id = server_of(link)});
     }
 }
@@ -140,8 +162,7 @@ void single_server_updater::relies_on(routing::node_id node, topology::reliance 
     const auto now = io::clock::now();
     if (!pace_) pace_.emplace(now);
     const bool publishes = how == topology::reliance::publishing;
-    if (node != primary() || engine_.router().only_reader() != routing::no_node || (means_replica_ && !publishes))
-        return;
+    if (node != primary() || (means_replica() && !publishes)) return;
     if (publishes && for_next_message_) {
         // Not before this call: a synchronous client would not hear the answers before its next one.
         doubt(*std::exchange(for_next_message_, std::nullopt));
@@ -190,7 +211,8 @@ void single_server_updater::begin_search() {
     ask(search_.begin({.primary = engine_.router().address_of(node),
                        .is_connected = engine_.open_connections(node) != 0,
                        .can_ask = engine_.nodes().connected(node, false) || is_opened_for_it,
-                       .means_replica = means_replica_}));
+                       .means_replica = means_replica(),
+                       .follows_redirects = engine_.settings().max_redirects != 0}));
     if (search_.holds_calls()) hold(engine_.settings().suspect_after);
 }
 
@@ -207,8 +229,9 @@ void single_server_updater::ask(std::span<const search::address> all) {
         const bool is_present = at == search::present_server;
         const routing::node_id node = is_present ? primary() : engine_.router().spare_at(at, is_unused);
         // Servers answer a script without flags with READONLY, and only a command with REDIRECT.
-        auto what = is_present && script_key_ ? routing::query_for_redirect(*script_key_)
-                                              : routing::query_of(routing::question::role);
+        const bool asks_by_read = is_present && script_key_ && !routing::reads_at_named_server(engine_.settings());
+        auto what =
+            asks_by_read ? routing::query_for_redirect(*script_key_) : routing::query_of(routing::question::role);
         question& q = questions_.emplace_back();
         q.at = at;
         q.query.emplace(engine_, node, std::move(what),
@@ -238,10 +261,13 @@ void single_server_updater::answered(question& q, const result<reply_view>& answ
     const bool is_redirect = !answer && answer.error().server_code() == "REDIRECT";
     if (const auto role = answer ? topology::read_role(*answer) : std::nullopt) {
         said.role = role->primary ? server_role::primary : server_role::replica;
+        // After READONLY, the server answers the question for a REDIRECT.
+        said.redirects =
+            on != nullptr && on->role().takes_redirects() && routing::reads_at_named_server(engine_.settings());
         if (!role->primary) said.follows = address_of(role->follows, q.query->node());
     } else if (is_redirect) {
         said.role = server_role::replica;
-        said.redirects = engine_.settings().max_redirects != 0;
+        said.redirects = true;
         if (const auto named = routing::read_redirect(answer.error().text()).target)
             said.follows = address_of(*named, q.query->node());
     } else if (routing::is_declined(outcome) && q.query->facts().info->id == command_id::role &&
@@ -312,13 +338,12 @@ void single_server_updater::change_to(const question& successor, const search::o
 
     if (engine_.report().active()) engine_.report().assume_topology(engine_.topology().current());
     engine_.fences().server_is_at(next, newest_run_id_);
-    router.replace_primary(next, found.cause == sign::redirect);
+    router.replace_primary(next);
     is_changing_ = true;
     if (is_down && search_.is_learned(router.address_of(former))) router.forget_replica(former);
-    means_replica_ = router.only_reader() != routing::no_node;
+    is_at_named_replica_ = false;
     for_next_message_.reset();
     problem_.clear();
-    engine_.preparer().review_reader();
     for (const auto& c : old_ones) {
         if (c->reading() || engine_.closed()) continue;
         if (c->ready() && protocol::are_different_servers(server_of(*c), newest_run_id_)) c->supersede();

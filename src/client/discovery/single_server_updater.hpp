@@ -41,7 +41,7 @@ class single_server_updater final : public topology_updater, private timed {
     void unreachable(routing::node_id node) override;
     void disconnected(routing::node_id node) override;
     void connected(const connection& c) override;
-    void began_at_replica() noexcept override { means_replica_ = true; }
+    void began_at_replica(const connection& c) noexcept override;
     void relies_on(routing::node_id node, topology::reliance how) override;
     void listens_at_replica(const connection& link) override;
 
@@ -57,6 +57,7 @@ class single_server_updater final : public topology_updater, private timed {
     [[nodiscard]] routing::node_id primary() const noexcept;
     [[nodiscard]] search::address address_of(const endpoint& told, routing::node_id by);
     [[nodiscard]] io::clock::duration patience() const noexcept;
+    [[nodiscard]] bool means_replica() const noexcept;
 
     void doubt(search::evidence found);
     void check(routing::node_id node, topology::reliance how);
@@ -85,7 +86,8 @@ class single_server_updater final : public topology_updater, private timed {
     std::optional<std::string> script_key_;  // if the last command that got READONLY was a script
     std::string newest_run_id_;              // of the last connection to the primary's address
     std::string problem_;                    // why the last address that a server has named is of no use
-    bool means_replica_ = false;
+    bool is_at_named_replica_ = false;       // the URL has led to a replica from the start
+    bool named_replica_redirects_ = false;
     bool has_waiting_calls_ = false;
     bool has_rested_ = false;  // since the search began
     bool was_interrupted_ = false;

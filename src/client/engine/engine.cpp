@@ -7,6 +7,7 @@
 #include "base/later.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/nodes/all_connections.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 
 #include <valkeyxx/monitor.hpp>
@@ -24,7 +25,7 @@ routing::retry_policy retry_policy_of(const config& c, detail::layout servers) n
             .retries = c.retries,
             .pauses = c.pauses,
             .pause_before = c.pause_before ? &c.pause_before : nullptr,
-            .reads = c.reads,
+            .reads = routing::usual_readers(c),
             .one_server = servers != detail::layout::cluster,
             .follow_redirect = servers == detail::layout::one_server};
 }

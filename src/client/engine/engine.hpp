@@ -53,12 +53,6 @@ struct weak_engine {
     std::atomic<engine*> there = nullptr;  // may only be used while `mutex` is locked
 };
 
-/// What can keep all requests of a client from being plain.
-enum class tracking : std::uint8_t {
-    named_replica = 1,  ///< see routing::router::only_reader()
-    apart = 2,          ///< each request has to pass apart_calls::send()
-};
-
 class engine final : public connection_context {
   public:
     /// @param seed  for all random choices; 0: a different one each time
@@ -127,8 +121,9 @@ class engine final : public connection_context {
     void submit(request& r) noexcept {
         if (!r.may_be_plain() || !writer_.write(r)) submit_tracked(r);
     }
-    /// While this is not empty, no request is plain.
-    [[nodiscard]] base::flag_set<tracking>& tracks_all_for() noexcept { return tracks_all_for_; }
+    /// While this holds, no request is plain, since each has to pass apart_calls::send().
+    [[nodiscard]] bool tracks_all() const noexcept { return tracks_all_; }
+    void set_tracks_all(bool on) noexcept { tracks_all_ = on; }
     /// For a command that starts now.
     [[nodiscard]] io::time_point default_deadline() {
         called(io::clock::now());
@@ -233,7 +228,7 @@ class engine final : public connection_context {
 
     call_clock times_;
     routing::retry_policy policy_;
-    base::flag_set<tracking> tracks_all_for_;
+    bool tracks_all_ = false;
     std::int64_t uncounted_ = 0;
     request_limits limits_;
     request_preparer preparer_{*this};

@@ -25,6 +25,8 @@ class subscription_service {
     /// Adds the connections that only carry messages.
     virtual void collect_own_connections(std::vector<connection*>& into) const = 0;
     [[nodiscard]] virtual bool receives_from(routing::node_id node) const noexcept = 0;
+    /// Whether a subscription can match keyspace notifications.
+    [[nodiscard]] virtual bool has_notifications() const noexcept = 0;
     virtual void close(const error& why) = 0;
 };
 

@@ -59,8 +59,7 @@ bool adopts_target(request& r, const target& to) noexcept {
     return true;
 }
 
-// Outside a cluster: whether the replicas get the command, too. The sentinels may not have named them yet. A URL that
-// names a replica means that server.
+// Outside a cluster: whether the replicas get the command, too. The sentinels may not have named them yet.
 bool also_goes_to_replicas(engine& e, const request& r) {
     const command_reach reach = r.facts().info->reach;
     if (reach != command_reach::all_servers && reach != command_reach::running_script) return false;
@@ -71,7 +70,7 @@ bool also_goes_to_replicas(engine& e, const request& r) {
     if (reach == command_reach::running_script && e.settings().replicas.empty() && !e.topology().reads_replicas())
         return false;
     const routing::router& router = e.router();
-    return router.only_reader() == routing::no_node && !router.replicas_of(router.primary(0)).empty();
+    return !router.replicas_of(router.primary(0)).empty();
 }
 
 }  // namespace

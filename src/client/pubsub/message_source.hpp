@@ -47,6 +47,7 @@ class message_source {
     virtual void node_answers(routing::node_id /*node*/) noexcept {}
     virtual void collect_own_connections(std::vector<connection*>& into) const = 0;
     [[nodiscard]] virtual bool receives_from(routing::node_id node) const noexcept = 0;
+    [[nodiscard]] virtual bool has_notifications() const noexcept { return false; }
     virtual void close(const error& why) = 0;
 };
 

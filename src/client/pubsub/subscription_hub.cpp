@@ -433,6 +433,7 @@ void subscription_hub::ready(subscription_link& by) noexcept {
         by.set_sure_since(subscriptions_.sure_since(by.node()));
         // The connection that asks in its place is opened now, while the address leads to the same server.
         if (engine_.layout() == detail::layout::one_server && by.on()->protocol() != 3) check(by.node());
+        if (by.on()->greeting().at_replica() && has_notifications()) engine_.updater().listens_at_replica(*by.on());
     });
     settle();
 }

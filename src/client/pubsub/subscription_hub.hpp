@@ -72,6 +72,7 @@ class subscription_hub final : public message_source, private timed {
     /// attempt.
     void shut_out(const error& why) noexcept;
     void collect_own_connections(std::vector<connection*>& into) const override;
+    [[nodiscard]] bool has_notifications() const noexcept override { return subscriptions_.has_notifications(); }
     [[nodiscard]] bool receives_from(routing::node_id node) const noexcept override;
     void close(const error& why) override;
 

@@ -100,6 +100,11 @@ bool subscription_hubs::receives_from(routing::node_id node) const noexcept {
            std::any_of(own_.begin(), own_.end(), [=](const auto& h) { return h->receives_from(node); });
 }
 
+bool subscription_hubs::has_notifications() const noexcept {
+    return (common_ && common_->has_notifications()) ||
+           std::ranges::any_of(own_, [](const auto& h) { return h->has_notifications(); });
+}
+
 void subscription_hubs::close(const error& why) {
     if (common_) common_->close(why);
     for (const auto& h : own_) h->close(why);

@@ -44,6 +44,7 @@ class subscription_hubs final : public subscription_service {
     void no_map(const error& why) override;
     void node_answers(routing::node_id node) noexcept override;
     void collect_own_connections(std::vector<connection*>& into) const override;
+    [[nodiscard]] bool has_notifications() const noexcept override;
     [[nodiscard]] bool receives_from(routing::node_id node) const noexcept override;
     void close(const error& why) override;
 

@@ -48,10 +48,11 @@ auto subscriptions::find(channel_kind kind, std::string_view name) const -> item
 }
 
 // A user who names a node wants the notifications of that one, and may have a subscriber for each of the others.
+// Other subscriptions may stay at the former primary of a single server, but a replica reports an expiry as "del".
 bool subscriptions::needs_all_primaries(channel_kind kind, std::string_view name) const noexcept {
-    if (one_server_ || named_home_ || kind == channel_kind::shard) return false;
-    return kind == channel_kind::pattern ? routing::asks_for_notifications(name)
-                                         : routing::is_notification_channel(name);
+    if (named_home_ || kind == channel_kind::shard) return false;
+    if (kind != channel_kind::pattern) return routing::is_notification_channel(name);
+    return one_server_ ? routing::may_match_notifications(name) : routing::asks_for_notifications(name);
 }
 
 auto subscriptions::want(channel_kind kind, std::string_view name, scope where) -> item_id {
@@ -576,9 +577,10 @@ auto subscriptions::known_before_move(item& i, const std::vector<routing::node_i
     const auto is_in = [](const std::vector<routing::node_id>& all, routing::node_id node) {
         return std::find(all.begin(), all.end(), node) != all.end();
     };
+    // A single server that has only supplied the notifications of an item can become the source of its messages.
     const bool moved =
         !i.nodes.empty() && i.nodes != where &&
-        std::any_of(where.begin(), where.end(), [&](routing::node_id node) { return !is_in(i.nodes, node); });
+        (one_server_ || std::ranges::any_of(where, [&](routing::node_id node) { return !is_in(i.nodes, node); }));
     std::optional<time_point> known;
     // A primary ends the subscription to a shard channel as soon as it gives the slot away. But one that was replaced
     // may have been cut off, and have learned of it late.

@@ -150,6 +150,8 @@ class subscriptions {
     [[nodiscard]] bool takes(item_id id, routing::node_id node) noexcept;
     /// Whether a subscription is wanted from this node, and has been sent to it.
     [[nodiscard]] bool needs(routing::node_id node) const noexcept;
+    /// Whether an item is wanted from the primaries, for their keyspace notifications.
+    [[nodiscard]] bool has_notifications() const noexcept { return !at_all_primaries_.empty(); }
     /// Who gets a message that takes() accepts.
     [[nodiscard]] delivery delivery_of(item_id id, routing::node_id node, std::string_view channel,
                                        const routing::router& routes) const noexcept {

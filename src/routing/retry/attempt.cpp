@@ -33,7 +33,6 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
     if (so_far_.needs_successor && routes.is_primary(at_)) return finish(verdict::refused);
     so_far_.needs_successor = false;
     if (subject_.pinned != no_node) {
-        so_far_.at_named = subject_.by_reader && subject_.pinned == routes.only_reader();
         step s = sent_to(at_ = subject_.pinned);
         s.reading = subject_.by_reader;
         return s;
@@ -42,12 +41,6 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
         at_ = routes.head_of_own_shard(subject_.shard);
         if (at_ == no_node && policy.one_server) at_ = routes.primary(0);  // it was not known as a replica
         return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
-    }
-    if (subject_.reads && !subject_.promised && routes.only_reader() != no_node) {
-        so_far_.at_named = true;
-        step s = sent_to(at_ = routes.only_reader());
-        s.reading = true;
-        return s;
     }
     switch (subject_.route) {
         case key_route::cross_slot:

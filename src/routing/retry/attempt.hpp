@@ -138,13 +138,13 @@ class attempt {
 
     /// The first step, and the one after a wait.
     step start(router& routes, const retry_policy& policy) noexcept {
-        so_far_.reading = so_far_.asking = so_far_.at_named = so_far_.at_former = so_far_.in_loop = false;
+        so_far_.reading = so_far_.asking = so_far_.in_loop = false;
         const node_id node = start_quickly(routes);
         return node != no_node ? step{.act = action::send, .node = node} : start_elsewhere(routes, policy);
     }
     /// The first step of a read whose node the caller has chosen.
     step start_at(node_id node, bool is_replica) noexcept {
-        so_far_.asking = so_far_.at_named = false;
+        so_far_.asking = false;
         step s = sent_to(at_ = node);
         s.reading = so_far_.reading = is_replica;
         return s;
@@ -195,6 +195,8 @@ class attempt {
     }
     /// The last attempt was refused because of a condition of its node: see refusal_scope.
     [[nodiscard]] bool was_refused() const noexcept { return so_far_.refused; }
+    /// A single server has refused the last attempt, since it is a replica. A read then waits as a write does.
+    [[nodiscard]] bool was_refused_by_replica() const noexcept { return so_far_.needs_primary; }
 
     /// The read was taken from a node that does not answer, which counts as a retry.
     /// @param sent  that node may still run it
@@ -257,7 +259,7 @@ class attempt {
     void sends_script(bool is_whole = true) noexcept { so_far_.whole = is_whole; }
     [[nodiscard]] bool has_sent_script() const noexcept { return so_far_.whole; }
     /// Whether another node can get the command if its connection ends before the reply.
-    [[nodiscard]] bool may_go_elsewhere(const router& routes, const retry_policy& policy) const noexcept;
+    [[nodiscard]] bool may_go_elsewhere(const retry_policy& policy) const noexcept;
     /// Whether it is a read that replicas may answer.
     [[nodiscard]] bool reads() const noexcept { return subject_.reads; }
     /// Whether a replica must be known to have certain writes to answer it.
@@ -302,7 +304,6 @@ class attempt {
         bool may_have_run : 1 = false;
         bool reading : 1 = false;              // at_ is a replica that got it as a read
         bool asking : 1 = false;               // at_ was named by an ASK
-        bool at_named : 1 = false;             // at_ is the replica that the user has named, which got it as a read
         bool whole : 1 = false;                // at_ gets the whole script, not only its digest
         bool split : 1 = false;                // the last reply was TRYAGAIN
         bool apart : 1 = false;                // the command may be the reason why connections end
@@ -312,7 +313,7 @@ class attempt {
         bool refused_credentials : 1 = false;  // see was_shut_out()
         bool left_silent : 1 = false;          // see leaves_silent_node()
         bool in_loop : 1 = false;              // see pauses_in_loop()
-        bool at_former : 1 = false;            // at_ is a single server without a successor, which got it as a read
+        bool needs_primary : 1 = false;        // see was_refused_by_replica()
         bool needs_successor : 1 = false;      // it has no retries, and is only sent again if at_ has been replaced
         std::uint8_t shut_out = 0;             // nodes that refuse the credentials
         std::uint8_t spared = 0;               // cuts that did not count, since many commands were before it

@@ -34,30 +34,29 @@ bool tries_again(const retry_policy& policy, retry_on after) noexcept {
 
 // For a single server. A script may have run before one of its writes was refused, but the server is a replica all the
 // same.
-void seek_successor(redirect& said, const error_reply& reply, router& routes, const retry_policy& policy) {
+void seek_successor(redirect& said, const error_reply& reply, const router& routes, const retry_policy& policy) {
     const bool redirects = said.kind == rejection::redirect;
-    if (!redirects && read_program_error(reply.text, slot_count, true).kind != rejection::read_only) return;
-    const bool reads_here = redirects && said.of_read && routes.is_named_replica(reply.by) && said.target &&
-                            routes.named(*said.target, reply.by) != reply.by;
-    if (!reply.is_from_user || reads_here) return;
+    // A replica without a link says MASTERDOWN to everything, if replica-serve-stale-data is off.
+    const bool by_replica = redirects || reply.is_withheld || said.kind == rejection::master_down ||
+                            read_program_error(reply.text, slot_count, true).kind == rejection::read_only;
+    if (!by_replica || !reply.is_from_user) return;
     said.of_script = reply.command.how == handling::once_script || runs_program(reply.command);
     if (reply.by != routes.primary(0)) return;
+    said.by_replica = true;
     if (redirects && policy.max_redirects == 0) {  // The call fails, but the URL may lead to a successor.
         reply.demoted({.kind = rejection::read_only, .target = {}});
         return;
     }
     said.next = reply.demoted(said);
-    if (!redirects || said.next != successor::missing) return;
-    // Until there is a successor, this is a server that refuses writes.
-    said.of_read = said.of_read && reply.may_read_at_former;
-    if (!said.of_read) said.kind = rejection::read_only;
+    // Until there is a successor, this is a server that refuses what needs the primary.
+    if (redirects && said.next == successor::missing) said.kind = rejection::read_only;
 }
 
 }  // namespace
 
 sequel after_refusal(attempt& tried, const error_reply& reply, router& routes, const retry_policy& policy) {
-    redirect said = read_error_of(reply.command, reply.text, policy.retries);
-    said.of_read = reply.command.info->has(command_flags::readonly) && reply.is_from_user && reply.may_read_at_replica;
+    redirect said = reply.is_withheld ? redirect{.kind = rejection::read_only, .target = {}}
+                                      : read_error_of(reply.command, reply.text, policy.retries);
     if (reply.demoted) seek_successor(said, reply, routes, policy);
     const comeback why = said.kind == rejection::ask ? comeback::asked
                          : said.sends_on()           ? comeback::redirected
@@ -122,12 +121,6 @@ step attempt::follow(bool ask, const endpoint* target, router& routes, const ret
 // successor, and that is no retry.
 step attempt::redirected(const redirect& said, router& routes, const retry_policy& policy) {
     if (!policy.follow_redirect) return back_off(true, routes, policy);
-    if (said.next == successor::missing) {  // it is a read
-        so_far_.at_former = true;
-        step s = sent_to(at_);
-        s.reading = true;
-        return s;
-    }
     if (++so_far_.redirects > policy.max_redirects) return finish(verdict::too_many_redirects, true);
     if (said.next == successor::sought) {
         return {.act = action::wait,
@@ -141,6 +134,7 @@ step attempt::redirected(const redirect& said, router& routes, const retry_polic
 step attempt::on_error(const redirect& r, router& routes, const retry_policy& policy) {
     so_far_.split = r.kind == rejection::try_again;
     so_far_.refused = scope_of(r.kind, {}) != refusal_scope::none;
+    so_far_.needs_primary = r.by_replica;
     so_far_.refused_credentials = false;
     if (policy.one_server && r.by_cluster()) {
         return finish(verdict::of_a_cluster);
@@ -164,14 +158,6 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
     if (r.kind == rejection::none) return finish(verdict::reply);
     if (so_far_.from_now && r.kind == rejection::redirect) return refuse_replica(routes);
     if (so_far_.from_now) return r.by_cluster() ? refuse_redirect(r, routes) : finish(verdict::refused, true);
-    if (r.kind == rejection::redirect && r.of_read &&
-        routes.reads_where_named(at_, r.target ? routes.named(*r.target, at_) : no_node)) {
-        subject_.reads = so_far_.at_named = true;
-        so_far_.straight = false;
-        step s = sent_to(at_);
-        s.reading = true;
-        return s;
-    }
     if (subject_.pinned != no_node && r.kind == rejection::redirect) return refuse_replica(routes);
     const bool has_retry = tries_again(policy, retry_needs(r.kind)) && so_far_.retries < policy.max_retries;
     if (r.kind == rejection::read_only && r.of_script && r.next != successor::missing && !has_retry &&
@@ -246,9 +232,9 @@ bool attempt::note_cut(const loss& how) noexcept {
     return ends_connections();
 }
 
-bool attempt::may_go_elsewhere(const router& routes, const retry_policy& policy) const noexcept {
-    return subject_.pinned == no_node && subject_.repeatable && routes.only_reader() == no_node &&
-           so_far_.retries < policy.max_retries && tries_again(policy, retry_on::connection);
+bool attempt::may_go_elsewhere(const retry_policy& policy) const noexcept {
+    return subject_.pinned == no_node && subject_.repeatable && so_far_.retries < policy.max_retries &&
+           tries_again(policy, retry_on::connection);
 }
 
 step attempt::on_lost(const loss& how, router& routes, const retry_policy& policy) {
@@ -277,15 +263,6 @@ step attempt::on_lost(const loss& how, router& routes, const retry_policy& polic
 // Tries the other nodes that may run the command, once each: the one that serves the slot now, or any other node for a
 // command without a slot.
 step attempt::on_shut_out(router& routes, const retry_policy& policy) {
-    if (so_far_.at_former) return back_off(false, routes, policy);  // the user may not run READONLY
-    // The named replica answers reads only after READONLY, which the user may not run. The primary does not need it. A
-    // scan asks the replica once more, and follows its REDIRECT.
-    if (so_far_.at_named) {
-        so_far_.at_named = false;
-        routes.read_by_policy();
-        subject_.by_reader = false;
-        if (subject_.pinned != no_node) return sent_to(at_);
-    }
     if (subject_.pinned != no_node) return finish(verdict::shut_out);
     if (so_far_.reading) return read_elsewhere(routes, policy);
     node_id next = no_node;

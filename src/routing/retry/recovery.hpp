@@ -27,8 +27,7 @@ struct error_reply {
     std::string_view text;
     node_id by = no_node;
     bool is_from_user = true;
-    bool may_read_at_replica = false;  ///< if it only reads: the caller has not asked for the primary
-    bool may_read_at_former = false;   ///< nor must it be fresh, and the server has not refused READONLY
+    bool is_withheld = false;  ///< the client has refused it in the name of a replica: see primary_rule.hpp
     /// Set for a single server. Tells that it has become a replica, and returns whether a search for its successor
     /// runs.
     std::function<successor(const redirect&)> demoted{};

@@ -44,8 +44,8 @@ struct redirect {
     std::optional<endpoint>
         target;  ///< moved, ask, redirect; an empty host means the node that replied; nullopt: unusable
 
-    bool of_read = false;    ///< redirect: the refused command is a read, which a replica may answer
-    bool of_script = false;  ///< read_only: a single server would have answered another command with REDIRECT
+    bool by_replica = false;  ///< a single server has refused it as a replica does
+    bool of_script = false;   ///< read_only: a single server would have answered another command with REDIRECT
     successor next = successor::not_sought;
 
     /// Whether a node of a cluster has named the one that serves the slot, or has the key.

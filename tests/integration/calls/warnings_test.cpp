@@ -102,6 +102,18 @@ TEST_F(warnings, client_for_one_node_of_a_cluster_learns_of_the_option) {
     EXPECT_THAT(one.try_execute(get("b")).error().text(), HasSubstr("cluster=yes"));
 }
 
+TEST_F(warnings, client_whose_url_names_a_replica_learns_of_the_option) {
+    config settings = watched(fresh<local_server>());
+    settings.seeds = {fresh<local_sentinel>().replicas_of("a").front()};
+    for (const read_from reads : {read_from::primary, read_from::prefer_replica}) {
+        settings.reads = reads;
+        client c{settings};
+        c.execute(raw("PING"));
+        c.new_session().execute(raw("PING"));
+    }
+    EXPECT_THAT(seen->take("url_names_replica"), ElementsAre(HasSubstr("read_from=prefer_replica")));
+}
+
 TEST_F(warnings, name_the_failed_replica_that_a_command_leaves_out) {
     const auto change = raw("CONFIG", "SET", "slowlog-max-len", "128");
     for (deployment* servers : std::vector<deployment*>{&fresh<local_cluster>(), &fresh<local_sentinel>()}) {

@@ -81,10 +81,9 @@ std::string lowered(std::string text) {
 }
 
 // The server's error as valkey-cli prints it, in lower case, after the documented differences.
-std::string error_in(const program_result& expected, const program_result& actual) {
+std::string error_in(const program_result& expected) {
     const std::string text = lowered(expected.err.substr(0, expected.err.find_last_not_of(" \n") + 1));
     EXPECT_NE(text, "");
-    if (text.starts_with("readonly") && actual.err.find("REDIRECT") != std::string::npos) return "redirect";
     return text.substr(0, std::min(text.find(", with args beginning"), text.find(" near '")));
 }
 
@@ -157,7 +156,7 @@ class comparison {
         if (name == "BGREWRITEAOF") return;  // fails while the one before runs
         EXPECT_EQ(actual.result.exit_code, expected.result.exit_code) << actual.result << expected.result;
         if (expected.result.exit_code != 0) {
-            EXPECT_THAT(lowered(actual.result.err), ::testing::HasSubstr(error_in(expected.result, actual.result)));
+            EXPECT_THAT(lowered(actual.result.err), ::testing::HasSubstr(error_in(expected.result)));
             EXPECT_EQ(actual.result.out, "");
         } else if (!changing.contains(name)) {
             EXPECT_EQ(actual.result.out, expected.result.out);

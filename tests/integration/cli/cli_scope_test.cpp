@@ -81,10 +81,15 @@ TEST(cli_scope, a_named_replica_answers_reads_and_passes_no_write_on) {
     EXPECT_EQ(feed(replica, "prompt", "WATCH kept\nMULTI\nGET kept\nEXEC\n"), success("OK\nOK\nQUEUED\nv\n"));
     EXPECT_EQ(feed(replica, "pipe", "GET kept\n").exit_code, 0);
     for (const arguments& words : {arguments{"FLUSHALL"}, {"DEL", "kept"}, {"EVAL", "redis.call('FLUSHDB')", "0"}})
-        expect_failure(exec(url, words), words[0] + " at " + replica.address() + ": RE", "");  // REDIRECT or READONLY
+        expect_failure(exec(url, words), words[0] + " at " + replica.address() + ": READONLY", "");
     EXPECT_EQ(feed("GET kept\n", {"--url", "valkey://narrow:pw@" + replica.address()}).out, "v\n");
 
+    EXPECT_EQ(cli({"scan", "--url", url}).out, "kept\n");
+    EXPECT_EQ(primary.admin()({"INFO", "commandstats"}).find("cmdstat_scan"), std::string::npos);
+
     replica.admin()({"CONFIG", "SET", "replica-read-only", "no"});
+    EXPECT_EQ(exec(url, {"SET", "own", "v"}), success("OK\n"));
+    EXPECT_EQ(primary.admin()({"EXISTS", "own"}), "0");
     for (const std::string& login : arguments{"", "narrow:pw@"}) {
         for (const char* mode : {"prompt", "pipe"}) {
             feed("GET kept\nSELECT 0\nGET kept\nDEL kept\nFLUSHALL\n",

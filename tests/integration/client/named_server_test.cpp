@@ -1,4 +1,4 @@
-// A client of one server talks to the server that its user has named, also where that is a replica or changes.
+// Which server a client of one server talks to if the one that its user has named is a replica, or changes.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -51,7 +51,11 @@ struct named_server : ::testing::TestWithParam<int> {
         for (valkey_server* s : {&one, &two}) s->admin()({"CONFIG", "RESETSTAT"});
     }
     void TearDown() override {
-        for (valkey_server* s : {&one, &two}) s->admin()({"ACL", "SETUSER", "default", "+@all"});
+        for (valkey_server* s : {&one, &two}) {
+            s->admin()({"ACL", "SETUSER", "default", "+@all"});
+            s->admin()({"CONFIG", "SET", "replica-read-only", "yes"});
+            s->admin()({"CONFIG", "SET", "replica-serve-stale-data", "yes"});
+        }
     }
     void take_away(const std::string& right) {
         for (valkey_server* s : {&one, &two}) s->admin()({"ACL", "SETUSER", "default", "-" + right});
@@ -59,6 +63,17 @@ struct named_server : ::testing::TestWithParam<int> {
 
     static std::string url(std::uint16_t port) {
         return "valkey://127.0.0.1:" + std::to_string(port) + "?protocol=" + std::to_string(GetParam());
+    }
+    static std::string for_replica(std::uint16_t port) { return url(port) + "&read_from=prefer_replica"; }
+    // As Redis does.
+    void refuse_redirects() {
+        if (server_has("CLIENT CAPA redirect")) take_away("client|capa");
+    }
+    template <class Reply>
+    static void expect_refusal(const result<Reply>& read) {
+        ASSERT_FALSE(read.has_value());
+        EXPECT_EQ(read.error().executed(), executed::no) << read.error().message();
+        EXPECT_TRUE(read.error().text().contains("read_from=prefer_replica")) << read.error().message();
     }
     static bool has_run(const valkey_server& at, const std::string& command) { return calls_of(at, command) > 0; }
 
@@ -99,15 +114,97 @@ struct named_server : ::testing::TestWithParam<int> {
     valkey_server& two = world<servers>().two;
 };
 
-TEST_P(named_server, replica_answers_reads_itself) {
-    client c{url(two.port())};
+TEST_P(named_server, replica_answers_reads_itself_with_prefer_replica) {
+    const auto wanted = fill();
+    one.admin()({"CONFIG", "RESETSTAT"});
+    client c{for_replica(two.port())};
     for (int i = 0; i < 5; ++i) c.execute(get("k"));
-    c.execute(dbsize());
-    EXPECT_EQ(c.execute(commands::scan(0)).items.size(), 0U);
+    EXPECT_EQ(c.execute(dbsize()), 200);
+    EXPECT_EQ(c.execute(eval<std::string>("return redis.call('GET', KEYS[1])", {"key:1"})), "1");
+    EXPECT_EQ(c.new_session().execute(get("key:1")), "1");
+    auto run = scan(c, {.count = 10});
+    std::set<std::string> found;
+    while (const auto page = run.next_page()) found.insert(page->begin(), page->end());
+    EXPECT_EQ(found, wanted);
     EXPECT_NE(c.execute(info("replication")).find("role:slave"), std::string::npos);
-    EXPECT_TRUE(has_run(two, "get"));
     EXPECT_FALSE(has_run(one, "get"));
     EXPECT_FALSE(has_run(one, "scan"));
+}
+
+TEST_P(named_server, replica_leaves_each_kind_of_read_to_its_primary) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
+    const auto wanted = fill();
+    const auto fresh = [this] { return client{url(two.port())}; };
+    EXPECT_EQ(fresh().execute(get("key:1")), "1");
+    EXPECT_EQ(fresh().execute(dbsize()), 200);
+    EXPECT_EQ(fresh().execute(eval<std::string>("return redis.call('GET', KEYS[1])", {"key:1"})), "1");
+    EXPECT_EQ(fresh().execute(script{"return redis.call('GET', KEYS[1])"}.call({"key:1"}, {})).text(), "1");
+    transaction together;
+    together.add(get("key:1"));
+    EXPECT_EQ(fresh().execute(together).size(), 1U);
+    client c = fresh();
+    auto run = scan(c, {.count = 10});
+    std::set<std::string> found;
+    while (const auto page = run.next_page()) found.insert(page->begin(), page->end());
+    EXPECT_EQ(found, wanted);
+    for (const char* name : {"get", "scan", "eval"}) EXPECT_FALSE(has_run(two, name)) << name;
+}
+
+TEST_P(named_server, replica_without_redirects_answers_no_read_until_it_is_promoted) {
+    fill();
+    refuse_redirects();
+    two.admin()({"CONFIG", "SET", "replica-read-only", "no"});
+    client c{url(two.port()) + "&retry_on=nothing"};
+    expect_refusal(c.try_execute(get("key:1")));
+    expect_refusal(c.try_execute(dbsize()));
+    expect_refusal(c.try_execute(raw("XREAD", "BLOCK", 0, "STREAMS", "events", "0")));
+    expect_refusal(c.try_execute(eval<std::string>("return redis.call('GET', KEYS[1])", {"key:1"})));
+    expect_refusal(c.new_session().try_execute(raw("MULTI")));
+    transaction together;
+    together.add(get("key:1"));
+    expect_refusal(c.try_execute(together));
+    EXPECT_FALSE(has_run(one, "get") || has_run(two, "get"));
+
+    EXPECT_TRUE(c.execute(info("replication")).contains("role:slave"));
+    c.execute(raw("REPLICAOF", "NO", "ONE"));
+    EXPECT_EQ(c.execute(get("key:1")), "1");
+}
+
+TEST_P(named_server, replica_that_serves_no_stale_data_is_left_by_a_reader_when_the_url_changes) {
+    refuse_redirects();
+    fault_proxy name{one.port()};
+    client c{url(name.port())};
+    c.execute(get("k"));
+    two.admin()({"REPLICAOF", "NO", "ONE"});
+    two.admin()({"SET", "k", "new"});
+    const valkey_server locked{{.password = "unknown to the replica"}};  // so that their link stays down
+    one.admin()({"CONFIG", "SET", "replica-serve-stale-data", "no"});
+    one.admin()({"REPLICAOF", "127.0.0.1", std::to_string(locked.port())});
+    name.lead_to(two.port());
+    EXPECT_EQ(c.execute(get("k")), "new");
+}
+
+TEST_P(named_server, command_for_the_named_replica_never_changes_its_primary) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
+    client c{url(two.port())};
+    const auto reset = raw("CONFIG", "RESETSTAT");
+    c.execute(reset);
+    c.execute(get("k"));
+    const auto refused = c.try_execute(reset);
+    ASSERT_FALSE(refused.has_value());
+    EXPECT_EQ(refused.error(), errc::invalid_argument);
+    c.execute(reset, on(endpoint{"127.0.0.1", two.port()}));
+    EXPECT_TRUE(has_run(one, "get"));
+    c.execute(reset, on_primary());
+    EXPECT_FALSE(has_run(one, "get"));
+}
+
+TEST_P(named_server, writable_replica_runs_all_commands_of_a_client_that_stays) {
+    two.admin()({"CONFIG", "SET", "replica-read-only", "no"});
+    client c{for_replica(two.port()) + "&max_redirects=0"};
+    c.execute(set("own", "v"));
+    EXPECT_EQ(c.execute(get("own")), "v");
+    EXPECT_EQ(one.admin()({"EXISTS", "own"}), "0");
 }
 
 TEST_P(named_server, client_reads_its_own_writes) {
@@ -125,7 +222,7 @@ TEST_P(named_server, replica_where_the_user_may_not_read_leaves_reads_to_its_pri
     SKIP_WITHOUT("CLIENT CAPA redirect");
     take_away("readonly");
     one.admin()({"SET", "k", "v"});
-    const config plain = parse_url(url(two.port())).value();
+    const config plain = parse_url(for_replica(two.port())).value();
     config with_source = plain;
     with_source.credentials = std::make_shared<credential_source>(
         [](const endpoint& /*node*/, const auto& answer) { answer(credentials{}); });
@@ -143,7 +240,7 @@ TEST_P(named_server, scan_goes_to_the_primary_if_the_user_may_not_read_from_the_
     SKIP_WITHOUT("CLIENT CAPA redirect");
     const auto wanted = fill();
     take_away("readonly");
-    client c{url(two.port())};
+    client c{for_replica(two.port())};
     auto run = scan(c, {.count = 10});
     std::set<std::string> found;
     while (const auto page = run.next_page()) found.insert(page->begin(), page->end());
@@ -151,24 +248,13 @@ TEST_P(named_server, scan_goes_to_the_primary_if_the_user_may_not_read_from_the_
     EXPECT_TRUE(has_run(one, "scan"));
 }
 
-TEST_P(named_server, client_reads_what_its_script_has_written_at_a_target) {
-    SKIP_WITHOUT("CLIENT CAPA redirect");
-    client c{url(two.port())};
-    const script write{"return redis.call('SET', KEYS[1], ARGV[1])"};
-    c.execute(get("k"));
-    EXPECT_FALSE(has_run(one, "get"));
-    c.execute(write.call({"k"}, {"v"}), on_slot(key_slot("k")));
-    EXPECT_EQ(c.execute(get("k")), "v");
-    EXPECT_TRUE(has_run(one, "get")) << "the primary has what was written last";
-}
-
 TEST_P(named_server, replica_that_takes_over_goes_on_answering) {
-    client c{url(two.port())};
+    client c{for_replica(two.port())};
     c.execute(get("k"));
     two.admin()({"REPLICAOF", "NO", "ONE"});
     replicate(one, two);
     c.execute(set("k", "v"));
-    EXPECT_EQ(c.execute(get("k")), "v");
+    EXPECT_EQ(c.execute(get("k"), on_primary()), "v");
     EXPECT_EQ(two.admin()({"GET", "k"}), "v");
 }
 
@@ -245,10 +331,10 @@ TEST_P(named_server, scan_continues_at_the_new_primary) {
     EXPECT_TRUE(has_run(two, "scan"));
 }
 
-TEST_P(named_server, scan_of_a_replica_continues_at_its_primary_after_a_write) {
+TEST_P(named_server, scan_of_a_replica_is_complete_although_a_write_leads_to_its_primary) {
     SKIP_WITHOUT("CLIENT CAPA redirect");
     const auto wanted = fill();
-    client c{url(two.port())};
+    client c{for_replica(two.port())};
     auto run = scan(c, {.count = 10});
     std::set<std::string> found;
     while (const auto page = run.next_page()) {
@@ -257,7 +343,6 @@ TEST_P(named_server, scan_of_a_replica_continues_at_its_primary_after_a_write) {
     }
     EXPECT_EQ(found, wanted);
     EXPECT_TRUE(has_run(two, "scan"));
-    EXPECT_TRUE(has_run(one, "scan"));
 }
 
 TEST_P(named_server, optimistic_transaction_follows_the_primary) {
@@ -281,7 +366,7 @@ TEST_P(named_server, client_of_a_replica_can_begin_with_a_session) {
 }
 
 TEST_P(named_server, name_that_leads_to_another_primary_is_followed_without_the_servers_help) {
-    if (server_has("CLIENT CAPA redirect")) take_away("client|capa");
+    refuse_redirects();
     fault_proxy name{one.port()};
     client c{url(name.port())};
     client of_scripts{url(name.port())};

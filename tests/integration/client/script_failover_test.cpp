@@ -92,8 +92,16 @@ TEST_F(scripts_of_one_server, confirmation_by_the_replica_follows_a_failover) {
     expect_each_to_count_once(settings);
 }
 
-TEST_F(scripts_of_one_server, refused_script_of_the_user_is_returned_but_the_next_one_succeeds) {
+TEST_F(scripts_of_one_server, first_script_of_the_user_finds_the_primary) {
     client c{with_usual_timers(config_to(replica->port()))};
+    EXPECT_EQ(c.execute(eval<std::int64_t>("return redis.call('INCR', KEYS[1])", {"k"})), 1);
+    EXPECT_EQ(primary->admin()({"GET", "k"}), "1");
+}
+
+TEST_F(scripts_of_one_server, refused_script_of_the_user_is_returned_but_the_next_one_succeeds) {
+    client c{with_usual_timers(config_to(primary->port()))};
+    c.connect();
+    fail_over();
     const auto count = eval<std::int64_t>("return redis.call('INCR', KEYS[1])", {"k"});
     const auto refused = c.try_execute(count);
     ASSERT_FALSE(refused);

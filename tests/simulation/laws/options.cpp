@@ -166,17 +166,6 @@ class option_check {
         }
     }
 
-    // The URL of a single server has led to a replica, which then answers reads. It has the replica's address, or its
-    // name still led to the former primary when the connection was made.
-    [[nodiscard]] bool is_by_url(const call_record& r, const sighting& at) const {
-        if (!stage_.plan.is_single_server() || at.as_primary) return false;
-        if (at.foreign || stage_.settings().seeds.front().host == at.by->at.host()) return true;
-        const node_set node = set_of(at.by->index());
-        const time_point made = at.on->state().since;
-        return (stage_.history.owners_of(r.key, scheduler::start, at.when) & node) != 0 &&
-               (stage_.history.during(node, made - stage_.settings().connect_timeout, at.when) & changing) != 0;
-    }
-
     void check_node(const call_record& r) {
         if (stage_.replicas_may_answer(r)) return;
         const bool other_gets_may = !stage_.settings().cache.enabled || stage_.plan.shares.target != 0;
@@ -188,8 +177,8 @@ class option_check {
         if (at_replica == r.seen.end()) return;
         // In RESP2, only ROLE shows that a new connection is at a replica.
         const auto& session = at_replica->on->state();
-        const bool is_untold = stage_.plan.has_sentinels() && session.protocol == 2 && session.was_refused_role;
-        if (is_by_url(r, *at_replica) || is_untold) return stage_.found.except(excuse::other_rule);
+        const bool is_untold = !stage_.plan.is_cluster() && session.protocol == 2 && session.was_refused_role;
+        if (is_untold) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
     }
 
@@ -313,9 +302,6 @@ class option_check {
         for (const call_record* const write : appends_[r.key]) {
             if (*write->done >= must_see_until(r, *write)) continue;
             if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
-            if (r.last_run() != nullptr && is_by_url(r, *r.last_run()) && !stage_.replicas_may_answer(r)) {
-                return stage_.found.except(excuse::other_rule);
-            }
             if (r.last_run() != nullptr && r.last_run()->has_data_of_other_shard && stage_.replicas_may_answer(r))
                 return stage_.found.except(excuse::other_rule);
             misses_lost_write = true;

@@ -131,14 +131,14 @@ SCENARIO_FOR(one_host, that_is_cut_off_fails_calls_at_once_on_request, client_ki
     EXPECT_EQ(ending_of(call(c, incr("a"))), "ok") << "an old failure does not count";
 }
 
-SCENARIO(one_host, that_is_a_replica_without_a_cluster_answers_reads) {
+SCENARIO(one_host, that_is_a_replica_without_a_cluster_leads_reads_to_its_primary) {
     deployment servers{one_server_with_replica};
     config settings = asking(servers);
     settings.seeds = {servers.replica().address()};
     client c{settings};
     EXPECT_EQ(c.topology()->shards().size(), 1U);
     c.execute(get("a"));
-    EXPECT_EQ(servers.primary().count_of("GET"), 0);
+    EXPECT_EQ(servers.primary().count_of("GET"), 1);
     EXPECT_EQ(statistics_of(c, servers.replica().address()).reconnects, 0U);
 }
 

@@ -19,11 +19,17 @@ struct single_server {
     void lead_url_to(const server& one) { servers.world().net.name("store.sim", {one.node().at.on_network()}); }
     // The servers know each other by addresses that the client cannot reach.
     void hide_addresses() { servers.world().settings.remapped = true; }
+    // As with Redis, which has no REDIRECT.
+    void forbid_redirects() { servers.world().settings.forbidden = {"CLIENT|CAPA"}; }
     void fail_over() {
         successor.take_over();
         pass(500ms);
     }
 };
+
+bool names_the_option(const error& why) {
+    return why.text().contains("read_from=prefer_replica");
+}
 
 SCENARIO_FOR(single_server, that_is_a_replica_sends_a_first_pipeline_apart_on, bool writes, false, true) {
     fail_over();
@@ -32,7 +38,7 @@ SCENARIO_FOR(single_server, that_is_a_replica_sends_a_first_pipeline_apart_on, b
     all.add(get("a").apart());
     if (writes) all.add(incr("b").apart());
     EXPECT_FALSE(c.execute(all).failed(0));
-    EXPECT_EQ(former.count_of("GET"), 1);
+    EXPECT_EQ(successor.count_of("GET"), 1);
 }
 
 SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_of_the_first_pipeline) {
@@ -51,14 +57,9 @@ SCENARIO_FOR(single_server, that_is_a_replica_with_an_unusable_primary_is_left_w
     hide_addresses();
     fail_over();
     either_client c{kind, settings()};
-    call(c, get("a")).value();
-    const auto ping_primaries = [&c] {
-        return c.visit([](auto& any) { return ending_of(call(any, raw("PING"), on_all_primaries())); });
-    };
-    EXPECT_NE(ping_primaries(), "ok");
-    EXPECT_EQ(ending_of(call(c, get("a"))), "ok") << "the replica still answers reads";
+    EXPECT_EQ(ending_of(call(c, get("a"))), "timed_out, not run");
     lead_url_to(successor);
-    EXPECT_EQ(ping_primaries(), "ok");
+    EXPECT_EQ(ending_of(call(c, get("a"))), "ok");
 }
 
 // The network keeps a write on the connection to the address in the REDIRECT. When that connection has ended, the
@@ -245,75 +246,122 @@ SCENARIO(single_server, keeps_a_paused_write_when_a_blocking_command_times_out) 
     EXPECT_EQ(ending_of(paused.get()), "ok");
 }
 
-SCENARIO_FOR(single_server, answers_reads_while_its_successor_cannot_be_reached, client_kind kind, synchronous,
+SCENARIO_FOR(single_server, answers_no_read_while_its_successor_cannot_be_reached, client_kind kind, synchronous,
              asynchronous) {
     hide_addresses();
     either_client c{kind, settings()};
     call(c, set("k", "1")).value();
     fail_over();
-    EXPECT_EQ(call(c, get("k")).value(), "1");
-    EXPECT_EQ(call(c, get("k").within(50ms)).value(), "1");
-    EXPECT_EQ(ending_of(call(c, get("k").read(read_from::primary).within(500ms))), "timed_out, not run");
+    for (const auto limit : {50ms, 3000ms, 50ms}) {
+        const auto read = call(c, get("k").within(limit));
+        ASSERT_EQ(ending_of(read), "timed_out, not run");
+        EXPECT_TRUE(names_the_option(read.error())) << read.error().message();
+    }
     const auto refused = call(c, set("k", "2").within(2s));
     EXPECT_NE(refused.error().message().find("its primary"), std::string::npos) << refused.error().message();
     lead_url_to(successor);
-    EXPECT_EQ(ending_of(call(c, set("k", "3"))), "ok");
-    former.forget_commands();
-    EXPECT_EQ(call(c, get("k")).value(), "3");
-    EXPECT_EQ(former.count_of("GET"), 0);
+    EXPECT_EQ(call(c, get("k")).value(), "1");
+    EXPECT_EQ(successor.count_of("GET"), 1);
 }
 
-// Each read gets REDIRECT, and is then sent on the connection with READONLY.
-SCENARIO_FOR(single_server, answers_many_reads_of_a_key_while_its_successor_cannot_be_reached, int count, 2, 2000) {
+SCENARIO_FOR(single_server, gets_one_waiting_read_at_a_time_while_it_has_no_successor, bool redirects, true, false) {
+    constexpr int count = 200;
     hide_addresses();
-    async_client c{settings()};
-    call(c, set("k", "1")).value();
+    if (!redirects) forbid_redirects();
     fail_over();
+    async_client c{settings("command_timeout=30s")};
     std::vector<pending<result<std::optional<std::string>>>> reads;
-    reads.reserve(static_cast<std::size_t>(count));
-    for (int i = 0; i < count; ++i) reads.push_back(start(c, get("k")));
-    for (const auto& each : reads) ASSERT_EQ(each.get().value(), "1");
-    EXPECT_LE(former.count_of("GET"), 3 * count);
+    reads.reserve(count);
+    for (int i = 0; i < count; ++i) reads.push_back(start(c, get("k" + std::to_string(i))));
+    pass(5s);
+    former.forget_commands();
+    pass(5s);
+    EXPECT_LT(former.count_of("GET") + former.count_of("HELLO"), count);
+    lead_url_to(successor);
+    for (const auto& each : reads) ASSERT_EQ(ending_of(each.get()), "ok");
+    EXPECT_EQ(successor.count_of("GET"), count);
 }
 
-SCENARIO_FOR(single_server, answers_a_pipeline_of_reads_while_its_successor_cannot_be_reached, client_kind kind,
-             synchronous, asynchronous) {
-    constexpr int count = 200;
-    hide_addresses();
-    either_client c{kind, settings()};
-    call(c, set("k", "1")).value();
+SCENARIO_FOR(single_server, that_is_a_replica_without_redirects_gets_no_read, const std::string& options, "",
+             "protocol=2", "cache=yes", "retry_on=nothing", "when_down=fail") {
+    forbid_redirects();
     fail_over();
-    pipeline reads;
-    for (int i = 0; i < count; ++i) reads.add(get("k"));
-    const auto results = call(c, reads);
-    for (std::size_t i = 0; i < count; ++i) ASSERT_FALSE(results.failed(i));
-    EXPECT_LE(former.count_of("GET"), 3 * count);
-}
-
-SCENARIO(single_server, answers_the_reads_of_a_pipeline_whose_write_has_found_no_successor) {
-    constexpr int count = 200;
-    hide_addresses();
-    async_client c{settings()};
-    call(c, set("k", "1")).value();
-    fail_over();
+    client c{settings(options)};
+    for (const auto& read : {get("k"), get("k").apart(), get("k").cached(1min)}) {
+        const auto refused = c.try_execute(read);
+        ASSERT_FALSE(refused.has_value());
+        EXPECT_EQ(refused.error().executed(), executed::no);
+        EXPECT_TRUE(names_the_option(refused.error())) << refused.error().message();
+    }
     pipeline all;
-    all.add(set("k", "2").within(2s));
-    for (int i = 0; i < count; ++i) all.add(get("k"));
-    const auto results = call(c, all);
-    EXPECT_TRUE(results.failed(0));
-    for (std::size_t i = 1; i <= count; ++i) ASSERT_FALSE(results.failed(i));
-    // They follow each attempt of the write.
-    EXPECT_LE(former.count_of("GET"), (former.count_of("SET") + 3) * count);
+    all.add(get("k"));
+    EXPECT_TRUE(c.execute(all).failed(0));
+    transaction together;
+    together.add(get("k"));
+    EXPECT_FALSE(c.try_execute(together).has_value());
+    EXPECT_FALSE(c.new_session().try_execute(get("k")).has_value());
+    EXPECT_EQ(ending_of(c.try_execute(raw("PING"))), "ok");
+    EXPECT_EQ(former.count_of("GET") + successor.connections.accepted(), 0);
+    EXPECT_EQ(ending_of(c.try_execute(get("k").read(read_from::prefer_replica))), "ok");
+
+    former.take_over();
+    pass(500ms);
+    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
 }
 
-// The shared connection reaches the successor, while the one with READONLY is still at the former primary.
+SCENARIO_FOR(single_server, without_redirects_answers_no_read_five_seconds_after_its_demotion, bool is_busy, false,
+             true) {
+    forbid_redirects();
+    client c{settings()};
+    c.execute(get("k"));
+    fail_over();
+    for (const auto end = now() + 4400ms; is_busy && now() < end;) c.execute(get("k"));
+    pass(is_busy ? 200ms : 5000ms);
+    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "timed_out, not run");
+    lead_url_to(successor);
+    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
+    EXPECT_EQ(successor.count_of("GET"), 1);
+}
+
+SCENARIO(single_server, without_redirects_answers_no_read_after_it_has_refused_a_write) {
+    forbid_redirects();
+    client c{settings("retry_on=nothing&cache=yes")};
+    c.execute(get("c").cached(1min));
+    fail_over();
+    EXPECT_FALSE(c.try_execute(set("k", "1")).has_value());
+    EXPECT_FALSE(c.try_execute(get("k")).has_value());
+    EXPECT_FALSE(c.try_execute(get("c").cached(1min)).has_value());
+}
+
+SCENARIO(single_server, that_redirects_is_not_asked_for_its_role_by_a_client_without_scripts) {
+    client c{settings()};
+    for (int i = 0; i < 20; ++i, pass(1s)) c.execute(get("k"));
+    EXPECT_EQ(former.count_of("HELLO"), 1);
+}
+
+SCENARIO_FOR(single_server, that_is_a_replica_answers_with_prefer_replica, bool redirects, true, false) {
+    if (!redirects) forbid_redirects();
+    fail_over();
+    client c{settings("read_from=prefer_replica")};
+    for (int i = 0; i < 10; ++i, pass(1s)) c.execute(get("k"));
+    c.new_session().execute(get("k"));
+    EXPECT_EQ(former.count_of("GET"), 11);
+    EXPECT_EQ(successor.connections.accepted(), 0);
+    EXPECT_EQ(c.try_execute(get("k"), on_primary()).has_value(), redirects);
+    EXPECT_EQ(former.count_of("GET"), 11);
+    EXPECT_EQ(c.try_execute(set("k", "1")).has_value(), redirects);
+    pass(1s);
+    c.execute(get("k"));
+    EXPECT_EQ(former.count_of("GET"), 12);
+}
+
+// The shared connection reaches the successor without a search.
 SCENARIO(single_server, answers_no_read_of_a_pipeline_whose_write_has_reached_its_successor) {
     hide_addresses();
     async_client c{settings()};
     call(c, set("k", "1")).value();
     fail_over();
     former.stall_replication();
-    call(c, get("k")).value();
     pipeline all;
     all.add(set("k", "2"));
     const auto read = all.add(get("k"));
@@ -324,13 +372,12 @@ SCENARIO(single_server, answers_no_read_of_a_pipeline_whose_write_has_reached_it
     EXPECT_EQ(results.get()[read].value(), "2");
 }
 
-SCENARIO(single_server, lets_only_reads_of_other_keys_pass_a_write_that_waits_for_its_successor) {
+SCENARIO(single_server, keeps_reads_behind_a_write_that_waits_for_its_successor) {
     hide_addresses();
     async_client c{settings()};
     call(c, set("k", "1")).value();
     fail_over();
     const auto write = start(c, set("k", "2"));
-    EXPECT_EQ(ending_of(call(c, get("other"))), "ok");
     const auto plain = start(c, get("k"));
     const auto fresh = start(c, get("k").read(read_from::primary));
     pass(100ms);
@@ -338,15 +385,6 @@ SCENARIO(single_server, lets_only_reads_of_other_keys_pass_a_write_that_waits_fo
     EXPECT_EQ(ending_of(write.get()), "ok");
     EXPECT_EQ(plain.get().value(), "2");
     EXPECT_EQ(fresh.get().value(), "2");
-}
-
-SCENARIO_FOR(single_server, answers_no_read_that_must_be_fresh_after_its_demotion, const std::string& options,
-             "read_own_writes=yes", "max_staleness=1s") {
-    hide_addresses();
-    client c{settings(options)};
-    c.execute(set("k", "1"));
-    fail_over();
-    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "timed_out, not run");
 }
 
 SCENARIO(single_server, has_a_successor_that_takes_seconds_to_connect_to) {
@@ -407,6 +445,44 @@ SCENARIO_FOR(single_server, keeps_its_subscribers_until_the_url_leaves_it, const
     pass(8s);
     EXPECT_EQ(successor.count_of("SUBSCRIBE") + successor.count_of("SSUBSCRIBE"), 2);
     EXPECT_EQ(former.count_of("UNSUBSCRIBE"), 1);
+}
+
+// A replica reports an expiry as "del".
+SCENARIO_FOR(single_server, is_left_by_subscribers_to_notifications_with_a_gap, const std::string& options, "",
+             "protocol=2") {
+    async_client c{settings(options)};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("__keyevent@0__:expired");
+    feed.psubscribe("*:expired");
+    feed.subscribe("news");
+    pass(1s);
+    fail_over();
+    pass(8s);
+    EXPECT_EQ(successor.count_of("SUBSCRIBE"), 1);
+    EXPECT_EQ(successor.count_of("SUBSCRIBE __keyevent@0__:expired"), 1);
+    EXPECT_EQ(successor.count_of("PSUBSCRIBE"), 1);
+    EXPECT_EQ(feed.statistics().gaps, 2U);
+}
+
+SCENARIO_FOR(single_server, that_is_a_replica_supplies_notifications_only_with_prefer_replica, bool prefers, false,
+             true) {
+    fail_over();
+    async_client c{settings(prefers ? "read_from=prefer_replica" : "")};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("__keyevent@0__:expired");
+    pass(prefers ? 20s : 1s);
+    EXPECT_EQ(successor.count_of("SUBSCRIBE"), prefers ? 0 : 1);
+}
+
+SCENARIO_FOR(single_server, is_not_left_for_an_address_that_it_names_without_redirects, const std::string& options,
+             "max_redirects=0", "max_redirects=0&read_from=prefer_replica") {
+    async_client c{settings(options)};
+    call(c, set("k", "1")).value();
+    fail_over();
+    for (int i = 0; i < 20; ++i, pass(1s)) call(c, publish("news", "x")).value();
+    EXPECT_EQ(call(c, get("k")).has_value(), options.contains("prefer_replica"));
+    EXPECT_FALSE(call(c, set("k", "2")).has_value());
+    EXPECT_EQ(successor.connections.accepted(), 0);
 }
 
 SCENARIO(single_server, loses_no_message_when_its_subscriber_moves) {

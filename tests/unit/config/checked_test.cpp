@@ -113,6 +113,14 @@ TEST(checked_config, lets_a_single_server_read_from_replicas_only_with_their_add
     EXPECT_EQ(refusal(c), "none") << "single commands may read from them";
 }
 
+TEST(checked_config, lets_a_single_server_answer_as_a_replica_only_with_prefer_replica) {
+    config c = good();
+    c.reads = read_from::prefer_replica;
+    EXPECT_EQ(refusal(c), "none");
+    c.reads = read_from::round_robin;
+    EXPECT_NE(refusal(c).find("unless config::replicas has the addresses"), std::string::npos) << refusal(c);
+}
+
 TEST(checked_config, refuses_replicas_where_servers_report_them) {
     const config c = with_replicas({{"b", 6379}});
     EXPECT_NE(refusal(c, layout::cluster).find("a cluster reports its replicas"), std::string::npos);

@@ -374,6 +374,19 @@ TEST(handshake, tells_whether_the_server_is_a_replica) {
     }
 }
 
+TEST(handshake, asks_a_replica_to_redirect_only_what_the_client_would_send_elsewhere) {
+    for (const redirected what : {redirected::all, redirected::writes, redirected::nothing}) {
+        handshake h{{.wants_redirect = true, .redirects = what}};
+        const auto round = h.start();
+        EXPECT_EQ(round.bytes.contains("CAPA"), what != redirected::nothing);
+        EXPECT_EQ(round.bytes.contains("READONLY"), what == redirected::writes);
+        static_cast<void>(h.on_reply(reply_from(hello_reply)));
+        for (int i = 1; i < round.replies; ++i) static_cast<void>(h.on_reply(reply_from("+OK\r\n")));
+        EXPECT_EQ(h.takes_redirects(), what != redirected::nothing);
+        EXPECT_EQ(h.reads_at_replica(), what == redirected::writes);
+    }
+}
+
 TEST(handshake, fails_in_resp2_too) {
     script wrong{{.username = {}, .password = "secret", .client_name = "app", .resp3 = false}};
     wrong.sends(request({"AUTH", "secret"}) + request({"CLIENT", "SETNAME", "app"}) + set_info, 4)

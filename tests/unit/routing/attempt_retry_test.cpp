@@ -136,7 +136,7 @@ TEST_F(attempt_test, lost_after_it_was_sent_is_tried_again_only_if_repeatable) {
 }
 
 TEST_F(attempt_test, may_go_elsewhere_unless_it_is_for_one_node_or_not_tried_again) {
-    const auto may_go = [this](const subject& s) { return attempt{s}.may_go_elsewhere(routes, policy); };
+    const auto may_go = [this](const subject& s) { return attempt{s}.may_go_elsewhere(policy); };
     EXPECT_TRUE(may_go(read));
     EXPECT_FALSE(may_go(write)) << "it may have run";
     EXPECT_FALSE(may_go(pinned_to({"a", 11}, true)));

@@ -89,37 +89,6 @@ TEST_F(attempt_test, to_a_shard_follows_its_failover_and_ends_when_the_shard_is_
     EXPECT_EQ(words(tell(a, "READONLY x")), "wait refresh");
     EXPECT_EQ(words(tell(a, "MOVED 9000 b:2")), "finish refused refresh") << "its keys are not what it goes by";
     const shard_info other{.primary = {"2", {"b", 2}}, .replicas = {}, .slots = {{8000, 16000}}};
-    routes.adopt(shard_map{{{.primary = {"11", {"a", 11}}, .replicas = {}, .slots = {{0, 7999}}}, other}},
-                 routes.tick());
-    EXPECT_EQ(words(tell(a, "timer")), "send a:11") << "the node it was meant for has left the topology";
-    routes.adopt(shard_map{{{.primary = {"2", {"b", 2}}, .replicas = {}, .slots = {{0, 16000}}}}}, routes.tick());
-    EXPECT_EQ(words(tell(a, "timer")), "finish nowhere") << "and not to the shard that has its slots now";
-}
-
-TEST_F(attempt_test, reads_go_to_the_next_node_of_the_shard_at_once_when_a_replica_cannot_answer) {
-    policy.reads = read_from::prefer_replica;
-    const subject spread{.route = key_route::slot, .slot = slot, .repeatable = true, .reads = true};
-    for (const auto event : {"lost unsent", "lost sent", "LOADING x", "MASTERDOWN x", "CLUSTERDOWN x"}) {
-        routes.set_health(node({"a", 11}), health::well);
-        routes.reads_of(node({"a", 11})).share = {};  // it has had the time to get all of it back
-        EXPECT_EQ(play(spread, {}), "send a:11 reading") << event;
-        EXPECT_EQ(play(spread, {event}), "send a:1") << event;
-        EXPECT_EQ(play(spread, {}), "send a:1") << "it is not asked again before it is well: " << event;
-        EXPECT_EQ(play(spread, {"lost sent"}), "wait refresh") << event;
-    }
-}
-
-TEST_F(attempt_test, a_read_with_a_promise_goes_to_the_primary_unless_the_caller_chooses_a_replica) {
-    policy.reads = read_from::prefer_replica;
-    attempt a{{.route = key_route::slot, .slot = slot, .repeatable = true, .reads = true, .promised = true}};
-    EXPECT_EQ(words(a.start(routes, policy)), "send a:1");
-    EXPECT_EQ(words(a.start_at(node({"a", 11}), true)), "send a:11 reading");
-    EXPECT_EQ(words(tell(a, "lost sent")), "send a:1");
-
-    routes.adopt(shard_map{{{.primary = {"11", {"a", 11}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
-    routes.begin_at_replica(node({"a", 11}));
-    ASSERT_TRUE(routes.reads_where_named(node({"a", 11}), node({"a", 1})));
-    EXPECT_EQ(words(a.start(routes, policy)), "send a:1") << "not the replica that the user has named";
 }
 
 TEST_F(attempt_test, replica_that_sends_a_read_on_is_followed_like_anybody) {
@@ -171,58 +140,20 @@ TEST_F(attempt_test, is_not_to_blame_for_connections_to_a_server_that_goes_down)
     EXPECT_EQ(play(read, by_proxy_alone), "wait refresh") << "as a proxy without a server does";
 }
 
-TEST_F(attempt_test, reads_of_the_server_that_was_named_go_there_and_nowhere_else) {
+TEST_F(attempt_test, read_that_a_single_server_redirects_waits_for_the_successor) {
     routes.adopt(shard_map{{{.primary = {"1", {"a", 1}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
-    const redirect refusal{.kind = rejection::redirect, .target = endpoint{"b", 2}, .of_read = true};
-    attempt first{read};
-    EXPECT_EQ(words(first.start(routes, policy)), "send a:1");
+    policy.one_server = policy.follow_redirect = true;
     routes.begin_at_replica(node({"a", 1}));
-    EXPECT_EQ(words(first.on_error(refusal, routes, policy)), "send a:1 reading");
-    EXPECT_FALSE(first.may_go_elsewhere(routes, policy));
-    EXPECT_EQ(words(first.on_lost({.sent = true}, routes, policy)), "wait refresh");
-    EXPECT_EQ(words(first.start(routes, policy)), "send a:1 reading");
-    subject s = read;
-    s.reads = true;
-    EXPECT_EQ(play(s, {}), "send a:1 reading");
-    EXPECT_EQ(play(s, {"lost sent", "timer"}), "send a:1 reading") << "it may be down, but it is the one";
-    EXPECT_EQ(play(write, {}), "send b:2");
-    routes.replace_primary(node({"a", 1}));
-    EXPECT_EQ(play(s, {}), "send a:1") << "it has become the primary";
-}
-
-TEST_F(attempt_test, reads_leave_the_server_that_was_named_if_the_user_may_not_read_there) {
-    routes.adopt(shard_map{{{.primary = {"1", {"a", 1}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
-    const redirect refusal{.kind = rejection::redirect, .target = endpoint{"b", 2}, .of_read = true};
-    routes.begin_at_replica(node({"a", 1}));
-    attempt first{read};
-    attempt second{read};
-    attempt without_key{keyless};
-    const auto all = {&first, &second, &without_key};
-    for (attempt* each : all) EXPECT_EQ(words(each->start(routes, policy)), "send a:1");
-    for (attempt* each : all) EXPECT_EQ(words(each->on_error(refusal, routes, policy)), "send a:1 reading");
-    for (attempt* each : all) {
-        EXPECT_EQ(words(tell(*each, "shut out")), "wait");
-        EXPECT_EQ(words(tell(*each, "timer")), "send b:2");
-    }
-    EXPECT_EQ(words(tell(first, "shut out")), "finish shut_out") << "the primary refuses the user, too";
-    subject s = read;
-    s.reads = true;
-    EXPECT_EQ(play(s, {}), "send b:2");
-}
-
-TEST_F(attempt_test, pinned_to_the_server_that_was_named_ends_with_its_redirect_if_the_user_may_not_read_there) {
-    routes.adopt(shard_map{{{.primary = {"1", {"a", 1}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
-    const redirect refusal{.kind = rejection::redirect, .target = endpoint{"b", 2}, .of_read = true};
-    routes.begin_at_replica(node({"a", 1}));
-    attempt page{pinned_to({"a", 1}, true)};
-    attempt of_another_scan{pinned_to({"a", 1}, true)};
-    const auto all = {&page, &of_another_scan};
-    for (attempt* each : all) EXPECT_EQ(words(each->start(routes, policy)), "send a:1");
-    for (attempt* each : all) EXPECT_EQ(words(each->on_error(refusal, routes, policy)), "send a:1 reading");
-    for (attempt* each : all) EXPECT_EQ(words(tell(*each, "shut out")), "send a:1");
-    for (attempt* each : all) EXPECT_EQ(words(each->on_error(refusal, routes, policy)), "finish refused");
-    EXPECT_EQ(words(tell(page, "shut out")), "finish shut_out");
-    EXPECT_EQ(primary(slot), "b:2");
+    const redirect said{
+        .kind = rejection::redirect, .target = endpoint{"b", 2}, .by_replica = true, .next = successor::sought};
+    attempt refused{read};
+    refused.start(routes, policy);
+    EXPECT_EQ(refused.on_error(said, routes, policy).act, action::wait);
+    EXPECT_TRUE(refused.was_refused_by_replica());
+    EXPECT_EQ(routes.left_replica(), no_node);
+    routes.replace_primary(node({"b", 2}));
+    EXPECT_EQ(words(refused.start(routes, policy)), "send b:2");
+    EXPECT_EQ(routes.left_replica(), node({"a", 1}));
 }
 
 TEST_F(attempt_test, unknown_script_is_sent_to_the_same_node_if_there_is_one) {

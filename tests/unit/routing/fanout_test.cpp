@@ -145,26 +145,6 @@ TEST(words, are_the_requests_own_bytes) {
     }
 }
 
-TEST(words, tell_whether_keys_may_change_even_if_the_caller_has_chosen_the_node) {
-    for (const bool chosen : {false, true}) {
-        const auto may_change = [chosen](const std::vector<std::string>& words) {
-            const encoded_command c = command_of(words);
-            command_facts facts = c.facts();
-            if (chosen) facts.route = key_route::any;
-            return may_change_keys(facts, c.bytes());
-        };
-        EXPECT_TRUE(may_change({"SET", "k", "v"}));
-        EXPECT_TRUE(may_change({"FLUSHALL"}));
-        EXPECT_TRUE(may_change({"EVAL", "return 1", "1", "k"}));
-        EXPECT_TRUE(may_change({"FCALL", "f", "1", "k"}));
-        EXPECT_TRUE(may_change({"MODULE.SET", "k", "v"}));
-        EXPECT_FALSE(may_change({"GET", "k"}));
-        EXPECT_FALSE(may_change({"EVAL_RO", "return 1", "1", "k"}));
-        EXPECT_FALSE(may_change({"EVAL", "return 1", "0"}));
-        EXPECT_FALSE(may_change({"PING"}));
-    }
-}
-
 TEST(split, makes_one_fragment_for_each_slot_in_the_order_they_appear) {
     const auto made = split({"MGET", "b", "{a}1", "{b}2", "a", "c"});
     const auto& parts = made.fragments;

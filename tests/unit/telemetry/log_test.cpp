@@ -210,9 +210,10 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         log.subscription_changed({.what = message_kind::gap_began, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::gap, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::refused, .name = "c", .node = &a});
-        for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable",
-                                 "confirmation_limited", "exclusive_connections_full", "node_refusing",
-                                 "node_unreachable", "wrong_node", "deployment_replaced", "cluster_not_enabled"}) {
+        for (const char* name :
+             {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited",
+              "exclusive_connections_full", "node_refusing", "node_unreachable", "wrong_node", "deployment_replaced",
+              "cluster_not_enabled", "url_names_replica"}) {
             log.happened({.name = name, .level = log_level::warning, .node = &a, .why = &why});
         }
         log.happened({.name = "node_slow", .level = log_level::warning, .node = &a});

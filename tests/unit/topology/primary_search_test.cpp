@@ -204,6 +204,14 @@ TEST_F(a_search, moves_a_publisher_from_a_chosen_replica_only_with_the_url) {
     EXPECT_EQ(finish().successor, none);
 }
 
+TEST_F(a_search, asks_only_the_url_for_a_client_that_follows_no_redirects) {
+    where.follows_redirects = false;
+    EXPECT_THAT(begin({.what = sign::replica}), ElementsAre(present, url));
+    EXPECT_THAT(answer(present, role::replica, {}, named), ElementsAre());
+    EXPECT_THAT(answer(url, role::replica, {}, named), ElementsAre());
+    EXPECT_EQ(finish().successor, none);
+}
+
 TEST_F(a_search, follows_few_names) {
     begin({.what = sign::redirect, .named = named});
     answer(url, role::no_answer);

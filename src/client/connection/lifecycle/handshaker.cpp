@@ -11,6 +11,7 @@
 #include "features/settings/setting_warnings.hpp"
 #include "io/stream.hpp"
 #include "protocol/second_auth.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "topology/cluster_reply.hpp"
 #include "topology/sentinel_event.hpp"
 
@@ -20,6 +21,13 @@ namespace {
 // How long a connection in constant use keeps an incomplete handshake. The server may never accept more.
 constexpr std::chrono::seconds first_incomplete{1};
 constexpr std::chrono::seconds longest_incomplete{60};
+
+// A server that could only name an address which the client would not use runs what it can.
+protocol::redirected redirected_commands(const connection_context& e, bool reading) noexcept {
+    if (e.layout() != detail::layout::one_server || reading || !routing::reads_at_named_server(e.settings()))
+        return protocol::redirected::all;
+    return e.settings().max_redirects == 0 ? protocol::redirected::nothing : protocol::redirected::writes;
+}
 
 protocol::handshake_settings handshake_without_secrets(const connection_context& e, routing::node_id node,
                                                        bool reading) {
@@ -39,6 +47,7 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
             .database = c.database,
             .resp3 = c.protocol != 2,
             .wants_redirect = e.one_shard() && !(reading && (e.uses_sentinel() || !c.replicas.empty())),
+            .redirects = redirected_commands(e, reading),
             .must_be_primary = e.uses_sentinel() && !reading,
             .no_evict = c.no_evict,
             .no_touch = c.no_touch,
@@ -217,7 +226,6 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     is_anonymous_ = handshake_->is_anonymous();
     is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
     at_replica_ = handshake_->at_replica();
-    if (at_replica_) context_.node_listener().at_replica(owner_);
     if (handshake_->in_cluster() && context_.layout() == detail::layout::one_server &&
         context_.report().is_first(reporter::once::no_cluster)) {
         context_.report().warn("cluster_not_enabled", errc::invalid_argument,

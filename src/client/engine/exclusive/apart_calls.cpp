@@ -15,7 +15,7 @@ using routing::lease_reason;
 
 void apart_calls::review() noexcept {
     transfers_.review();
-    engine_.tracks_all_for().set(tracking::apart, is_active());
+    engine_.set_tracks_all(is_active());
 }
 
 void apart_calls::describe(const command_facts& command, routing::call_traits& call) const noexcept {

@@ -32,7 +32,7 @@ void large_transfers::watch(const connection& on, std::uint64_t call) noexcept t
     const auto is_it = [&on](const transfer& t) { return t.node == on.node() && t.reading == on.reading(); };
     if (std::any_of(transfers_.begin(), transfers_.end(), is_it)) return;
     transfers_.push_back({.node = on.node(), .reading = on.reading(), .call = call});
-    engine_.tracks_all_for().add(tracking::apart);
+    engine_.set_tracks_all(true);
 } catch (const std::bad_alloc&) {
     // Other calls stay on the shared connection.
 }

@@ -25,7 +25,7 @@ routing::command_traits node_gate::traits_of(const request& r) const noexcept {
     const routing::retry_policy policy = engine_.policy_for(r);
     return {.has_keys = r.facts().route == key_route::slot,
             .writes = r.facts().info->has(command_flags::write),
-            .only_reads = r.facts().info->has(command_flags::readonly),
+            .only_reads = r.facts().info->has(command_flags::readonly) && !r.route.attempt.was_refused_by_replica(),
             .was_refused = r.route.attempt.was_refused(),
             .shared = r.terms().prefers_shared && !r.is_confirmed() && !r.route.attempt.is_suspect(),
             .retries = policy.max_retries == 0 ? retry_on::nothing : policy.retries};

@@ -168,13 +168,7 @@ void node_health::recovered(const connection& c) {
 void node_health::at_replica(const connection& c) noexcept {
     const bool is_seed =
         engine_.router().address_of(c.node()) < engine_.settings().seeds.size();  // and not one of config::replicas
-    if (is_seed && engine_.has_first_connection()) engine_.updater().began_at_replica();
-    const config& own = engine_.settings();
-    const bool needs_primary = !own.replicas.empty() || own.max_staleness.count() != 0 || own.read_own_writes;
-    if (engine_.layout() == detail::layout::one_server && engine_.has_first_connection() && own.seeds.size() == 1 &&
-        own.reads == read_from::primary && !needs_primary) {
-        engine_.router().begin_at_replica(c.node());
-    }
+    if (is_seed && engine_.has_first_connection()) engine_.updater().began_at_replica(c);
 }
 
 // The former primary of a service accepts writes, and loses them. A single server may only have paused them.

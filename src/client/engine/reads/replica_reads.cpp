@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/engine/engine.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "routing/reads/reader_ranking.hpp"
 #include "routing/reads/replica_rule.hpp"
 
@@ -97,7 +98,7 @@ std::optional<std::chrono::milliseconds> replica_reads::bound_of(const request& 
 }
 
 read_from replica_reads::policy_of(const request& r) const noexcept {
-    const read_from configured = engine_.settings().reads;
+    const read_from configured = engine_.policy().reads;
     const read_from how = r.own().reads_or(r.own().bounded() ? routing::with_replicas(configured) : configured);
     return r.wants(demand::replica) ? routing::with_replicas(how) : how;
 }
@@ -108,7 +109,7 @@ void replica_reads::begin_read(request& r) noexcept {
     const bool has_node = r.wants(demand::own_target);  // or a session, which keeps the node of its first command
     const bool by_policy = policy_of(r) != read_from::primary && r.facts().how != handling::cached &&
                            (has_node || !r.facts().info->reads_at_primary());
-    if (!by_policy && !r.wants(demand::replica) && engine_.router().only_reader() == routing::no_node) return;
+    if (!by_policy && !r.wants(demand::replica)) return;
     const bool has_choice =
         r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.facts().route != key_route::any;
     r.route.read = has_choice && has_promise(r) ? reason_for_primary(r) : read_reason::replica;
@@ -130,8 +131,7 @@ void replica_reads::route(request& r) {
     routing::attempt& tried = r.route.attempt;
     request_dispatcher& dispatcher = engine_.dispatcher();
     if (is_page_from_replica(r) && keeps_page(r)) return;
-    const bool has_choice = tried.has_slot() && router.only_reader() == routing::no_node;
-    const routing::node_id head = has_choice ? router.primary(tried.slot()) : routing::no_node;
+    const routing::node_id head = tried.has_slot() ? router.primary(tried.slot()) : routing::no_node;
     if (head != routing::no_node && waits_for_replicas(r, head, io::clock::now())) return;
 
     const routing::reader chosen = head != routing::no_node ? choose(r, io::clock::now()) : routing::reader{};
@@ -145,7 +145,7 @@ void replica_reads::route(request& r) {
 bool replica_reads::keeps_page(request& r) {
     const routing::router& router = engine_.router();
     const routing::node_id replica = r.route.pinned;
-    if (!router.is_replica(replica) || replica == router.only_reader()) return false;
+    if (!router.is_replica(replica)) return false;
     if (waits_for_replicas(r, router.head_of(replica), io::clock::now())) return true;
     if (routing::may_be_read(router, replica)) return false;
     engine_.fail(r, error{errc::cannot_connect, "the replica may not have the data of its primary"}, executed::no);

@@ -7,6 +7,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "routing/reads/primary_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -60,7 +61,16 @@ error timeout_of(engine& e, const request& r, routing::overdue_request state, ro
     if (r.is_wrapped() && tried.has_slot() &&
         (tried.was_split() || e.order().was_open(tried.slot(), e.time_of_call(r))))
         state.open_slot = tried.slot();
-    return routing::timeout_error(state);
+    const connection* const shared =
+        is_single && router.ready() ? e.nodes().shared_connection(router.primary(0)) : nullptr;
+    const bool waits_at_replica =
+        shared != nullptr && shared->role().is_replica() && routing::leaves_no_trace(r.facts());
+    error why = routing::timeout_error(state);
+    // It has waited behind other commands, or for the search.
+    if (!waits_at_replica || e.settings().reads != read_from::primary ||
+        why.text().contains(routing::way_to_read_at_replica))
+        return why;
+    return {why.which(), why.text() + "; " + std::string{routing::way_to_read_at_replica}};
 }
 
 void end_given_up(engine& e, request& r, giving_up why, const routing::overdue_request& state,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "routing/reads/primary_rule.hpp"
 
 namespace valkeyxx::clients {
 
@@ -12,7 +13,7 @@ plain_features::plain_features(engine& e) noexcept
       router_{e.router()},
       reads_{e.reads()},
       caches_{e.settings().cache.enabled},
-      reads_replicas_{e.settings().reads != read_from::primary},
+      reads_replicas_{routing::usual_readers(e.settings()) != read_from::primary},
       has_promises_{reads_.has_had_promises()},
       runs_once_{e.runs_once()},
       traces_{e.report().wants_starts()},

@@ -92,7 +92,7 @@ bool plain_writer::write(request& r) noexcept {
 
 [[gnu::always_inline]] inline connection* plain_writer::connection_for(std::size_t place, std::size_t commands,
                                                                        std::size_t bytes) const noexcept {
-    if (!engine_.tracks_all_for().empty() || !engine_.limits().has_plenty_of_room(commands, bytes)) return nullptr;
+    if (engine_.tracks_all() || !engine_.limits().has_plenty_of_room(commands, bytes)) return nullptr;
     if (!engine_.order().idle()) return nullptr;
     connection* const on = engine_.nodes().connection_at(place);
     return on != nullptr && on->is_open_to(commands, bytes) ? on : nullptr;

@@ -8,9 +8,18 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "routing/retry/verdict_error.hpp"
 
 namespace valkeyxx::clients {
+namespace {
+
+bool may_mean_left_replica(const request& r) noexcept {
+    return routing::changes_its_server(*r.facts().info) && r.is_from_user() && r.route.pinned == routing::no_node &&
+           !r.wants(demand::own_target) && !r.wants(demand::primary);
+}
+
+}  // namespace
 
 request_dispatcher::request_dispatcher(engine& e) noexcept : engine_{e}, policy_{e.policy()}, resolver_{e} {}
 
@@ -129,9 +138,14 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
 void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
     if (r.order.detour == routing::detour::taken) r.order.detour = routing::detour::none;  // each attempt chooses again
-    // A write may have started before the first read was refused, and go to the primary without a refusal of its own.
-    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) [[unlikely]]
-        engine_.preparer().review_reader_for(r);
+    if (engine_.router().left_replica() != routing::no_node && may_mean_left_replica(r)) [[unlikely]] {
+        const endpoint& named = engine_.router().at(engine_.router().left_replica());
+        return engine_.fail(r,
+                            error{errc::invalid_argument,
+                                  "it changes the server that runs it, and the client has left the replica " +
+                                      named.text() + " for its primary: add the target on(node) or on_primary()"},
+                            executed::no);
+    }
     if (routing::stops_script(r.facts()) && needs_own_way(r, s)) [[unlikely]] {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);

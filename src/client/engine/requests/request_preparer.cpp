@@ -78,22 +78,9 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
     return false;
 }
 
-void request_preparer::review_reader() noexcept {
-    engine_.tracks_all_for().set(tracking::named_replica, engine_.router().only_reader() != routing::no_node);
-}
-
-// From the first write on, reads follow the configuration, so that the client reads its own writes. A bound on
-// staleness needs the primary, too.
-void request_preparer::review_reader_for(const request& r) {
-    if (!r.own().bounded() && !routing::may_change_keys(r.facts(), r.bytes())) return;
-    engine_.router().read_by_policy();
-    review_reader();
-}
-
 bool request_preparer::prepare(request& r) {
-    const bool is_special = !engine_.tracks_all_for().empty() || engine_.plain().any() ||
-                            engine_.report().wants_commands() || !r.route.demands.empty() ||
-                            !detail::is_plain(r.facts(), {});
+    const bool is_special = engine_.tracks_all() || engine_.plain().any() || engine_.report().wants_commands() ||
+                            !r.route.demands.empty() || !detail::is_plain(r.facts(), {});
     if (is_special) {
         apart_calls& apart = engine_.apart();
         if (apart.is_active()) apart.review();
@@ -113,9 +100,6 @@ bool request_preparer::prepare(request& r) {
 bool request_preparer::prepare_special(request& r) {
     if (engine_.report().wants_commands()) engine_.report().started(r);
     if (r.facts().how == handling::moved_from) return engine_.refuse_started(r, detail::moved_from());
-    routing::router& router = engine_.router();
-    if (!router.has_written() && routing::may_change_keys(r.facts(), r.bytes())) router.note_write();
-    if (router.only_reader() != routing::no_node) review_reader_for(r);
     if (r.facts().how == handling::without_keys) {
         answer_without_keys(r);
         return false;
@@ -251,7 +235,6 @@ void request_preparer::answer_without_keys(request& r) {
 }
 
 routing::subject request_preparer::subject_of(const request& r) const noexcept {
-    const bool where_named = engine_.router().only_reader() != routing::no_node;
     const bool reads = r.route.read == routing::read_reason::replica;
     const bool any_slot =
         engine_.one_shard() && r.facts().route != key_route::any && r.facts().route != key_route::unlisted;
@@ -269,7 +252,7 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .promised = reads && r.route.pinned == routing::no_node && engine_.reads().has_promise(r),
         .no_redirects = r.wants(demand::no_redirects),
         .has_script = r.facts().how == handling::script || r.is_wrapped() || r.facts().how == handling::once_record,
-        .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
+        .by_reader = r.route.by_reader,
         .persistent = r.is_wrapped(),
         .by_lease = r.leases() != nullptr,
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),

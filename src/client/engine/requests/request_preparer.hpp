@@ -34,11 +34,6 @@ class request_preparer {
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
 
-    /// Called when routing::router::only_reader() may have changed.
-    void review_reader() noexcept;
-    /// Ends the reads from that replica if the request needs the primary. Requires that there is such a replica.
-    void review_reader_for(const request& r);
-
   private:
     // For requests that need more than routing by slot.
     [[nodiscard]] bool prepare_special(request& r);

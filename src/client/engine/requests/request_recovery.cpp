@@ -15,6 +15,7 @@
 #include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
+#include "routing/reads/primary_rule.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -42,6 +43,12 @@ error error_of_refused_part(const request& r, std::string_view text) {
     std::string_view part = r.bytes();
     for (std::size_t i = 0; i < r.wire.transaction->refused; ++i) part.remove_prefix(routing::request_size(part));
     return routing::read_error_to(part, text).refusing(std::string{routing::name_in(routing::words_of(part))});
+}
+
+error with_way_to_read(const error& why) {
+    return error{{.code = why.which(),
+                  .text = why.text() + " (" + std::string{routing::way_to_read_at_replica} + ")",
+                  .server_code = std::string{why.server_code()}}};
 }
 
 }  // namespace
@@ -94,9 +101,16 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
     if (writes && engine_.settings().cache.enabled) r.at_end.add(on_end::tell_cache);
 }
 
-void request_recovery::rejected(request& r, std::string_view text) noexcept try {
+void request_recovery::withheld(request& r) noexcept {
+    if (r.wire.on->role().is_replica()) return refused(r, routing::not_the_primary, true);
     r.move_to(request::place::nowhere);
-    if (routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy())) return lost_by_proxy(r, text);
+    engine_.proceed(r, [&] { start_over(r, routing::not_the_primary); });  // It was promoted.
+}
+
+void request_recovery::refused(request& r, std::string_view text, bool is_withheld) noexcept try {
+    r.move_to(request::place::nowhere);
+    if (!is_withheld && routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy()))
+        return lost_by_proxy(r, text);
     if (r.is_question()) engine_.note_reply(r.facts().info->id, r.wire.on->node());
     if (r.has_sent_whole_script() && r.wire.on->whole_script_failed(r, text))
         engine_.order().doubt_scripts_on(*r.wire.on);
@@ -120,9 +134,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         }
     }
     connection& on = *r.wire.on;
-    const routing::error_reply reply = describe_reply(r, text);
-    // It may have started before the first read was refused.
-    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) engine_.preparer().review_reader_for(r);
+    const routing::error_reply reply = describe_reply(r, text, is_withheld);
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
     const routing::sequel then =
@@ -130,8 +142,11 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
 
     if (engine_.layout() != detail::layout::one_server) review_server(on, then.said);
     if (then.said.kind != routing::rejection::none && r.is_from_user()) on.count_refusal();
-    if (engine_.router().tick() != before) note_move();
+    if (engine_.router().tick() != before) engine_.topology().followed_move();
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
+    const bool is_read = is_withheld || routing::leaves_no_trace(r.facts());
+    if (then.said.by_replica && is_read && engine_.settings().reads == read_from::primary)
+        r.route.last_error = with_way_to_read(*r.route.last_error);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, then.said.kind, then.next);
     if (then.next.lost_script && on.forget_scripts_before(r)) engine_.order().doubt_scripts_on(on);
@@ -151,30 +166,17 @@ void request_recovery::lost_by_proxy(request& r, std::string_view text) {
     engine_.fail(r, why, executed::unknown);
 }
 
-routing::error_reply request_recovery::describe_reply(const request& r, std::string_view text) const {
-    const connection& on = *r.wire.on;
-    // The connection that a session or a call keeps cannot change to reading from a replica.
-    const bool keeps_connection = r.route.session != nullptr || (r.leases() != nullptr && on.held());
-    routing::error_reply reply{
-        .command = r.facts(),
-        .text = text,
-        .by = on.node(),
-        .is_from_user = r.is_from_user(),
-        .may_read_at_replica = !r.wants(demand::primary) && !keeps_connection && !r.own().bounded()};
+routing::error_reply request_recovery::describe_reply(const request& r, std::string_view text, bool is_withheld) const {
+    routing::error_reply reply{.command = r.facts(),
+                               .text = text,
+                               .by = r.wire.on->node(),
+                               .is_from_user = r.is_from_user(),
+                               .is_withheld = is_withheld};
     if (engine_.layout() != detail::layout::one_server) return reply;
-    const config& own = engine_.settings();
-    reply.may_read_at_former = !on.reading() && own.max_staleness.count() == 0 && !own.read_own_writes &&
-                               engine_.refusal_of(on.node(), io::clock::now(), true) == nullptr;
     reply.demoted = [this, &r](const routing::redirect& said) {
         return engine_.updater().refused(*r.wire.on, said, r);
     };
     return reply;
-}
-
-// The router has applied a MOVED or a REDIRECT, whether the command follows it now or after a wait.
-void request_recovery::note_move() {
-    engine_.topology().followed_move();
-    engine_.preparer().review_reader();
 }
 
 // False: the request has failed, since a later write has overtaken it.
@@ -375,7 +377,6 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         .is_its_own = has_own_connection && from != routing::no_node && engine_.nodes().answers(from)};
     const routing::sequel then = routing::after_loss(r.route.attempt, call, engine_.router(), engine_.policy_for(r));
     const routing::step& s = then.next;
-    if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++engine_.counters().retries;
         engine_.report().retried(r, end.why);
@@ -436,7 +437,7 @@ bool request_recovery::may_be_retried(const request& r) const noexcept {
 }
 
 bool request_recovery::may_go_elsewhere(const request& r) const noexcept {
-    return r.route.attempt.may_go_elsewhere(engine_.router(), engine_.policy_for(r));
+    return r.route.attempt.may_go_elsewhere(engine_.policy_for(r));
 }
 
 }  // namespace valkeyxx::clients

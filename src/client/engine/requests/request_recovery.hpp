@@ -18,7 +18,8 @@ class request_recovery final : public request_events {
     explicit request_recovery(engine& e);
 
     void track(request& r, connection& on, std::uint64_t position) noexcept override;
-    void rejected(request& r, std::string_view text) noexcept override;
+    void rejected(request& r, std::string_view text) noexcept override { refused(r, text, false); }
+    void withheld(request& r) noexcept override;
     bool has_overtaken(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool loses_reply(request& r, reply_view reply) noexcept override;
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
@@ -43,16 +44,16 @@ class request_recovery final : public request_events {
     [[nodiscard]] bool has_calls_to_drain(connection& c) const;
 
   private:
+    void refused(request& r, std::string_view text, bool is_withheld) noexcept;
     void review_server(connection& on, const routing::redirect& said);
     [[nodiscard]] std::vector<casualty> repeatable_on(connection& c) const;
     // The request gets the state that it would have if it had been tracked from its start.
     // @param read  what plain_features::choose() has noted in it
     void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
-    [[nodiscard]] routing::error_reply describe_reply(const request& r, std::string_view text) const;
-    void note_move();
+    [[nodiscard]] routing::error_reply describe_reply(const request& r, std::string_view text, bool is_withheld) const;
     [[nodiscard]] bool keeps_its_place(request& r, const routing::sequel& then);
     void report(const request& r, const routing::sequel& then, routing::node_id from);
-    // Sends a wrapped command again, without counting a retry.
+    // Sends a command again, without counting a retry.
     void start_over(request& r, std::string_view text);
     void lost_by_proxy(request& r, std::string_view text);
     void lost(request& r, const routing::loss& how, const connection_end& end);

@@ -7,6 +7,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/reads/primary_rule.hpp"
 
 #include <valkeyxx/observer.hpp>
 #include <valkeyxx/slot.hpp>
@@ -14,7 +15,9 @@
 namespace valkeyxx::clients {
 
 known_topology::known_topology(engine& e, const detail::server_kind& servers)
-    : engine_{e}, replicas_wanted_{e.settings().reads != read_from::primary}, updater_{servers.make_updater(e)} {
+    : engine_{e},
+      replicas_wanted_{routing::usual_readers(e.settings()) != read_from::primary},
+      updater_{servers.make_updater(e)} {
     e.router().set_own_zone(e.settings().availability_zone);
     if (e.layout() == detail::layout::one_server || e.layout() == detail::layout::sentinels) adopt_seeds();
 }

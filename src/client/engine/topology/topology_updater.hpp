@@ -71,7 +71,7 @@ class topology_updater {
         return routing::successor::not_sought;
     }
     /// The client's first connection has reached a replica.
-    virtual void began_at_replica() noexcept {}
+    virtual void began_at_replica(const connection& /*c*/) noexcept {}
     /// The client uses the node in a way that succeeds at a wrong node, too. `no_node`: the primaries of some slots.
     virtual void relies_on(routing::node_id /*node*/, topology::reliance /*how*/) {}
     /// A connection for messages has found that its server is a replica.

@@ -233,7 +233,7 @@ void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
     completing_.push_back(here);
     ++completing_rounds;
     const bool stages =
-        !engine_.closed() && engine_.tracks_all_for().empty() && engine_.plain().allows_staging() && staged_.open();
+        !engine_.closed() && !engine_.tracks_all() && engine_.plain().allows_staging() && staged_.open();
     lock.unlock();
     while (!here.left.empty()) {
         completion& c = here.left.front();
