@@ -1,5 +1,6 @@
 #include "cli/sentinel/coordination.hpp"
 
+#include <charconv>
 #include <ranges>
 #include <set>
 #include <string_view>
@@ -33,6 +34,17 @@ std::set<std::string> users_of_sentinels(std::string_view clients) {
     return users;
 }
 
+// A replica reports each second. One that hangs stays `online` for a minute.
+bool is_online(std::string_view info, const std::string& address) {
+    const auto at = info.find(address + ",state=online");
+    if (at == std::string_view::npos) return false;
+    const std::string_view line = info.substr(at, info.find('\r', at) - at);
+    const auto lag = line.find(",lag=");
+    int seconds = 0;
+    if (lag != std::string_view::npos) std::from_chars(line.data() + lag + 5, line.data() + line.size(), seconds);
+    return seconds < 2;
+}
+
 // FAILOVER TO needs a replica that is online, and that the primary knows by exactly that address.
 std::string obstacle_in_replicas(const std::string& service, const asker& sentinel, const asker& primary) {
     const auto replicas = sentinel({"SENTINEL", "REPLICAS", service});
@@ -44,7 +56,7 @@ std::string obstacle_in_replicas(const std::string& service, const asker& sentin
         const auto text = [entry](std::string_view name) { return std::string{map_field(entry, name).text()}; };
         const std::string flags = text("flags");
         if (flags.contains("s_down") || flags.contains("disconnected") || text("slave-priority") == "0") continue;
-        if (!info->text().contains("ip=" + text("ip") + ",port=" + text("port") + ",state=online"))
+        if (!is_online(info->text(), "ip=" + text("ip") + ",port=" + text("port")))
             return "the primary does not list the replica " + text("ip") + ":" + text("port") + " as online";
     }
     return {};

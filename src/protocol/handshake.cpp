@@ -406,6 +406,10 @@ handshake::status handshake::on_reply(reply_view reply) {
     }
     if (expected_.empty() && tracking_ && server_.misplaces_invalidations()) stop_tracking();
     if (expected_.empty() && settings_.members != nullptr && !has_checked_identity_) ask_for_slots();
+    if (expected_.empty() && settings_.objection && !sent_commands_) {
+        failure_ = settings_.objection();
+        if (failure_) return status::failed;
+    }
     if (expected_.empty() && !settings_.commands.empty() && !std::exchange(sent_commands_, true)) run_commands();
     if (expected_.empty() && has_to_listen()) listen();
     return expected_.empty() ? status::done : status::more;

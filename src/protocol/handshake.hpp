@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -87,6 +88,8 @@ struct handshake_settings {
     bool pings_first = false;  ///< begin with PING, and send the rest after its reply
     /// Refuse a node to which it objects, before `commands` are sent. nullptr: any node will do.
     membership* members = nullptr;
+    /// The same for a server that is known by its handshake::run_id(). Empty: any server will do.
+    std::function<std::optional<error>()> objection = {};
     run_id_wish wants_run_id = run_id_wish::never;
 };
 

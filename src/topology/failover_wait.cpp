@@ -17,10 +17,6 @@ void failover_wait::aborted(const endpoint& leader) noexcept {
     std::erase_if(failovers_, [&](const failover& f) { return f.leader == leader; });
 }
 
-void failover_wait::may_have_missed_announcement() noexcept {
-    for (failover& f : failovers_) f.may_have_ended_unheard = true;
-}
-
 void failover_wait::asked(time_point now) noexcept {
     std::erase_if(failovers_, [&](const failover& f) { return primary_ != f.leaving && f.heard + patience <= now; });
     for (failover& f : failovers_) f.unconfirmed_since = f.unconfirmed_since.value_or(now);
@@ -40,8 +36,7 @@ void failover_wait::reported(const endpoint& sentinel, const sentinel_report& sa
     for (failover& f : failovers_) {
         const bool is_leader = f.leader == sentinel;
         const bool has_successor = names_successor(says, f.leaving);
-        // If the user may ask only for the address, the leader's announcements are all that the client has.
-        const bool is_not_aborted = is_leader && !says.tells_state && !f.may_have_ended_unheard;
+        const bool is_not_aborted = is_leader && !says.tells_state && now < f.heard + longest_unseen;
         if (has_successor || is_not_aborted) {
             f.has_promoted = f.has_promoted || has_successor;
             f.unconfirmed_since.reset();

@@ -2,7 +2,7 @@
 // which its successor may never get.
 //
 // The wait begins when the leader announces or reports its failover. It ends when the new primary is found, when the
-// leader has given up, or when no sentinel has confirmed the failover for `patience`. It has no other limit.
+// leader has given up, or when no sentinel has confirmed the failover for `patience`.
 #pragma once
 
 #include <chrono>
@@ -22,6 +22,9 @@ class failover_wait {
 
     /// From the first question that brings no confirmation.
     static constexpr std::chrono::seconds patience{3};
+    /// For a user who may ask only for the address, an answer of the leader confirms the failover for so long. It is
+    /// the default of failover-timeout. An abort is not always announced: SENTINEL RESET is silent.
+    static constexpr std::chrono::minutes longest_unseen{3};
     /// How often look() is called while writes wait.
     static constexpr std::chrono::milliseconds between_looks{250};
 
@@ -30,8 +33,6 @@ class failover_wait {
     /// The sentinel has named a new primary. The wait lasts until that is found.
     void promoted(const endpoint& leader) noexcept;
     void aborted(const endpoint& leader) noexcept;
-    /// A connection to a sentinel has ended.
-    void may_have_missed_announcement() noexcept;
     /// The client asks all sentinels.
     void asked(time_point now) noexcept;
     /// @param asked  when the questions for this report were sent
@@ -52,7 +53,6 @@ class failover_wait {
         std::optional<time_point> unconfirmed_since = {};
         int looks = 0;  // since then
         bool has_promoted = false;
-        bool may_have_ended_unheard = false;
     };
 
     [[nodiscard]] bool names_successor(const sentinel_report& says, const endpoint& leaving) const noexcept;

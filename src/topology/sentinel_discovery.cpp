@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -408,23 +409,23 @@ void sentinel_discovery::note_left_out(const sentinel_finding& finding) {
     }
 }
 
-// A server that was just promoted is still among the replicas.
-std::vector<std::string> sentinel_discovery::run_ids_of(const endpoint& at) const {
-    std::vector<std::string> all;
+sentinel_discovery::run_ids sentinel_discovery::run_ids_of(const endpoint& at) const {
+    run_ids all;
+    if (found_ && found_->primary == at) all = run_ids_;
+    std::erase_if(all, [this](const auto& each) { return roster_.has_ids() && !roster_.has_id(each.first); });
     for (const testimony& t : heard_) {
-        if (t.report.state.address == at) all.push_back(t.report.state.id);
-        for (const auto& r : t.report.replicas) {
-            if (r.address == at) all.push_back(r.id);
-        }
+        // A server that was just promoted is still among the replicas.
+        const auto& replicas = t.report.replicas;
+        const auto replica = std::ranges::find(replicas, at, &commands::sentinel_replica::address);
+        if (replica != replicas.end() && !replica->id.empty()) all[t.voter] = replica->id;
+        if (t.report.state.address == at && !t.report.state.id.empty()) all[t.voter] = t.report.state.id;
     }
-    std::erase(all, std::string{});
     return all;
 }
 
 bool sentinel_discovery::is_other_server(const endpoint& at, std::string_view run_id) const {
-    auto known = run_ids_of(at);
-    if (found_ && found_->primary == at) known.insert(known.end(), run_ids_.begin(), run_ids_.end());
-    return !run_id.empty() && !known.empty() && !contains(known, run_id);
+    const run_ids known = run_ids_of(at);
+    return !run_id.empty() && !known.empty() && !std::ranges::contains(known | std::views::values, run_id);
 }
 
 // The replicas that the voters of the claim report. A replica is left out if half of them consider it down or do not

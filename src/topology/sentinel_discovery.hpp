@@ -12,6 +12,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -165,7 +166,9 @@ class sentinel_discovery {
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
     [[nodiscard]] sentinel_finding finding_of(const claim& c) const;
     void note_left_out(const sentinel_finding& finding);
-    [[nodiscard]] std::vector<std::string> run_ids_of(const endpoint& at) const;
+    // By the sentinel that has reported them.
+    using run_ids = std::map<std::string, std::string>;
+    [[nodiscard]] run_ids run_ids_of(const endpoint& at) const;
     [[nodiscard]] bool is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
@@ -219,7 +222,7 @@ class sentinel_discovery {
     bool primary_answers_ = false;
     bool reads_replicas_ = false;
     left_out_nodes left_out_;
-    std::vector<std::string> run_ids_;  // of found_->primary, in the last round that has had a result
+    run_ids run_ids_;  // of found_->primary. A round may end before the only sentinel with a new one has answered
     bool running_ = false;
     bool may_pass_ = false;
 };

@@ -496,7 +496,7 @@ void connection::became_ready() {
     go_on_with_queue();
     if (!handshake_.is_unidentified()) {
         pushes_.tell_ready();
-    } else if (has_listener()) {  // It is told when the node has answered: see first_reply().
+    } else if (has_listener() && !queue_.is_parked(parked_by::question)) {  // It is told in first_reply().
         ask_first();
     }
     context_.exclusive_listener().connect_over(node_);

@@ -51,9 +51,8 @@ void connection::look_for_end() {
 void connection::check_after_rest() {
     look_for_end();
     ask_if_unchecked(context_.called_at());
-    role_.note(info_of(last_plain_write_));
+    report_plain_write();
     role_.ask_if_due();
-    report_publishing();
 }
 
 void connection::resume() {

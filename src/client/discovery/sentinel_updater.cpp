@@ -425,7 +425,6 @@ void sentinel_updater::gone(routing::node_id node) {
 void sentinel_updater::deaf() {
     const auto now = io::clock::now();
     engine_.router().age().may_have_missed_announcement(now);
-    writes_.may_have_missed_announcement();
     want(now, routing::no_node);
 }
 

@@ -47,8 +47,7 @@ void write_hold::on_due(io::time_point now) {
     wait_.look(now);
     const endpoint* const leader = wait_.leader();
     if (leader == nullptr) return release_if_over();
-    if (now >= stuck_at_) {
-        stuck_at_ = io::time_point::max();
+    if (++looks_ == std::chrono::seconds{3} / topology::failover_wait::between_looks) {
         const error why = base::brief_error(errc::timed_out, stuck);
         engine_.report().tell(&observer::happened,
                               {.name = "failover_stuck", .level = log_level::error, .node = leader, .why = &why});
@@ -61,7 +60,7 @@ void write_hold::hold_if_due(io::time_point now) {
     if (wait_.leader() == nullptr || primary == routing::no_node || primary == leaving_) return;
     engine_.timers().add(*this, now + topology::failover_wait::between_looks);
     next_question_ = now + topology::age::polling_period;
-    stuck_at_ = now + std::chrono::seconds{3};
+    looks_ = 0;
     engine_.nodes().connection_to(primary);  // it must exist to be closed to plain requests
     mark(primary);
     engine_.order().release_all_for(primary);  // Its writes wait for the successor from now on, and send no probes.

@@ -19,7 +19,6 @@ class write_hold final : private timed {
     explicit write_hold(engine& e) noexcept : engine_{e} {}
 
     void announced(const topology::sentinel_event& event, io::time_point now);
-    void may_have_missed_announcement() noexcept { wait_.may_have_missed_announcement(); }
     /// A round of questions begins.
     void asked(io::time_point now) noexcept;
     /// Requires that the answer has a report.
@@ -39,7 +38,7 @@ class write_hold final : private timed {
     topology::failover_wait wait_;
     routing::node_id leaving_ = routing::no_node;
     io::time_point next_question_{};
-    io::time_point stuck_at_{};  // max(): it has been reported
+    std::int64_t looks_ = 0;  // in this wait. Unlike the time, they do not count the pauses of a synchronous client
 };
 
 }  // namespace valkeyxx::clients

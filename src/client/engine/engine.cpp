@@ -110,6 +110,7 @@ error engine::failure_of(const request& r, const error& why, executed ran) const
 
 void engine::fail(request& r, const error& why, executed ran) noexcept {
     assert(!r.is_linked());
+    gate_.failed(r);
     error whole = failure_of(r, why, ran);
     if (r.is_confirmed() && whole.may_have_run()) hooks::in_doubt(*this, r, nullptr);
     retire_substitute(r);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "routing/reads/primary_rule.hpp"
 
 namespace valkeyxx::clients {
 
@@ -44,7 +45,8 @@ void round::start_part(std::size_t index, io::time_point deadline) {
         if (r.by_replica) {
             engine_->topology().want_replicas();
             p.prefer_replica();
-        } else {
+        } else if (facts.info->reach == command_reach::cursor || engine_->layout() != detail::layout::one_server ||
+                   !routing::reads_at_named_server(engine_->settings())) {
             p.insist_on_primary();
         }
         engine_->submit(p);

@@ -39,6 +39,8 @@ class blocking_call {
     /// @param slice    0: the server gets all of the time
     blocking_call(const listed_command& command, std::string_view request, time_point begun, milliseconds slice);
 
+    [[nodiscard]] time_point begun() const noexcept { return begun_; }
+
     struct attempt {
         std::vector<std::string> questions;  ///< to send before the command; their replies are for answered()
         std::string command;

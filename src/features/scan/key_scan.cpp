@@ -22,7 +22,7 @@ constexpr std::size_t most_questions = 16;  // to find owners, in one round
 
 // Whether the node has refused a page since it is no primary any more, without a cluster.
 bool names_primary(const error& why) {
-    return why.server_code() == "REDIRECT";
+    return why.server_code() == "REDIRECT" || why.server_code() == "READONLY";
 }
 
 // Whether the problem is temporary, or concerns only one node.

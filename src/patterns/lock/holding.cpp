@@ -56,6 +56,10 @@ task<result<void>> holding::apply(change what, milliseconds time, time_point dea
         // It must not run twice. So the replicas confirm an extension to the same end.
         const auto rest = std::chrono::ceil<milliseconds>(base::later(from, time) - now());
         ours = co_await key_->apply(change::extend, std::max(rest, milliseconds{1}), deadline, stop, lease_end);
+        if (!ours && ours.error().executed() == executed::no) {  // but the prolongation has run
+            const error why = ours.error();
+            ours = why.with(why.command(), why.node(), why.attempts(), executed::unknown);
+        }
     }
     if (ours && !*ours) co_return lose_key();
 

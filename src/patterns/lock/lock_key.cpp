@@ -47,9 +47,13 @@ task<result<std::int64_t>> lock_key::take(time_point deadline, event stop) {
     auto taking = commands_.needs_scripts() ? claim(deadline, stop) : set_or_renew(deadline, stop);
     auto number = co_await taking;
     may_have_token_ = number ? *number != 0 : had_token || number.error().executed() != executed::no;
-    if (!number && is_unconfirmed(number.error()) && number.error() != errc::cancelled) {
+    if (number) co_return number;
+    // A cancellation may end the wait for replicas at any try.
+    const bool is_cancelled = number.error() == errc::cancelled;
+    if (is_unconfirmed(number.error()) || (is_cancelled && commands_.options.wait_for_replicas && may_have_token_)) {
         // The key would keep others out for a whole lease. If this fails too, may_have_token() stays true.
-        static_cast<void>(co_await apply(change::release, no_lease, after(last_command_time), stop));
+        const event until = is_cancelled ? event::never() : stop;
+        static_cast<void>(co_await apply(change::release, no_lease, after(last_command_time), until));
     }
     co_return number;
 }

@@ -35,6 +35,10 @@ class shard_outage {
     }
     /// The shard seems to be back. A server that has restarted may show in a moment that it is still loading.
     void seems_over(time_point now) noexcept { ends_at_ = std::min(ends_at_, now + std::chrono::milliseconds{100}); }
+    /// The call with this number has failed. If it was the one that waits, the next one may.
+    void failed(std::uint64_t number) noexcept {
+        if (number == waiting_.number) waiting_ = {};
+    }
 
     /// False: the call fails at once. Otherwise it may become the one that waits. Requires met().
     [[nodiscard]] bool lets_wait(const call& c, time_point now) noexcept {

@@ -151,6 +151,17 @@ SCENARIO(dead_shard, is_awaited_by_calls_with_more_time) {
     end_pool();
 }
 
+SCENARIO(dead_shard, is_awaited_by_commands_that_block_for_longer) {
+    client c{servers.settings()};
+    c.connect();
+    victim.crash();
+    pass(10ms);
+    const auto first = start(c, raw("BLPOP", "a", 30));
+    const auto second = start(c, raw("BLPOP", "a", 30));
+    EXPECT_GE(first.took(), 30s);
+    EXPECT_GE(second.took(), 30s);
+}
+
 SCENARIO(dead_shard, is_awaited_by_all_threads_if_no_other_shard_serves) {
     client c{servers.settings()};
     start_pool(c, ways.at("read"));

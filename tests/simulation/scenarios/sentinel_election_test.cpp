@@ -262,14 +262,26 @@ SCENARIO(election, ends_although_its_abort_is_not_announced) {
     EXPECT_EQ(old.value_of("k"), "1");
 }
 
-SCENARIO(election, lasts_for_a_user_who_may_not_ask_about_it_until_an_announcement_may_be_lost) {
+SCENARIO(election, lasts_for_a_user_who_may_not_ask_about_it) {
     leader.hide_state();
     async_client c{servers.settings()};
     announce_to(c);
     pass(20s);
     EXPECT_TRUE(holds_writes(c));
-    leader.connections.close();
+    leader.announce_abort();
     EXPECT_EQ(call(c, incr("k")).value(), 1);
+}
+
+SCENARIO(election, that_ends_during_a_pause_of_a_synchronous_client_is_no_error) {
+    const auto log = std::make_shared<errors_in_log>();
+    config settings = servers.settings();
+    settings.watcher = log;
+    client c{settings};
+    announce_to(c);
+    promote();
+    pass(10s);
+    EXPECT_EQ(c.execute(incr("k")), 1);
+    EXPECT_TRUE(log->names.empty());
 }
 
 SCENARIO_FOR(election, is_found_by_a_client_that_starts_during_it, const char* options, "", "protocol=2",

@@ -274,7 +274,9 @@ SCENARIO(outdated_name, gets_no_confirmed_writes) {
 
 SCENARIO(outdated_name, gets_no_call_of_a_new_client_and_is_named_in_the_error) {
     lead_elsewhere();
-    client c{servers.settings()};
+    config settings = servers.settings();
+    settings.on_connect = {{"SET", "greeted", "1"}};
+    client c{settings};
     const auto done = c.try_execute(set("k", "2"));
     ASSERT_FALSE(done.has_value());
     EXPECT_FALSE(done.error().may_have_run());

@@ -45,6 +45,15 @@ TEST_F(outage_of_shard, lets_all_requests_of_one_call_wait_and_the_next_call_aft
     EXPECT_TRUE(waits(5));
 }
 
+TEST_F(outage_of_shard, lets_another_call_wait_if_the_first_fails_early) {
+    last(5s);
+    EXPECT_TRUE(waits(1));
+    outage.failed(2);
+    EXPECT_FALSE(waits(3));
+    outage.failed(1);
+    EXPECT_TRUE(waits(4));
+}
+
 TEST_F(outage_of_shard, counts_from_the_start_of_a_call_that_has_timed_out) {
     outage.outlasted(now - 5s, now);
     EXPECT_TRUE(waits(1));

@@ -103,12 +103,11 @@ TEST_F(wait_for_failover, lasts_from_the_promotion_until_the_new_primary_is_foun
     EXPECT_FALSE(waits());
 }
 
-TEST_F(wait_for_failover, rests_on_announcements_if_the_leader_hides_its_state) {
+TEST_F(wait_for_failover, lasts_three_minutes_at_most_if_the_leader_hides_its_state) {
     const sentinel_report says{.primary = old, .tells_state = false};
     wait.elected(leader, old, now);
-    for (int i = 0; i < 10; ++i) ask(leader, says);
+    for (int i = 0; i < 180; ++i) ask(leader, says);
     EXPECT_TRUE(waits());
-    wait.may_have_missed_announcement();
     for (int i = 0; i < 3; ++i) ask(leader, says);
     EXPECT_FALSE(waits());
 }

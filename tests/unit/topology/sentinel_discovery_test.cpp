@@ -82,6 +82,14 @@ TEST_F(discovery, tells_another_server_by_the_run_ids_that_any_sentinel_has) {
     EXPECT_TRUE(two.is_other_server(a, "restarted")) << "the last result holds during a round";
     two.answered(foo, report_with("restarted"), now);
     EXPECT_FALSE(two.is_other_server(a, "restarted"));
+    two.answered(bar, report_with("first"), now);
+    ASSERT_NE(two.next(now).what, what::wait);
+
+    two.begin(now);
+    two.answered(bar, report_with("first"), now);
+    two.failed(foo, "it is silent");
+    ASSERT_NE(two.next(now).what, what::wait);
+    EXPECT_FALSE(two.is_other_server(a, "restarted")) << "a sentinel that has not answered keeps its word";
 }
 
 TEST_F(discovery, gives_up_on_a_service_that_nobody_watches) {

@@ -81,6 +81,7 @@ void handshaker::shake_hands(const credentials& with) {
     settings.words = plan.words;
     settings.pings_first = plan.pings_first;
     if (!context_.one_shard()) settings.members = this;
+    if (checks_name()) settings.objection = [this] { return objection_to_run_id(); };
     if (plan.with_info) settings.wants_run_id = wish_for_run_id();
     settings.username = with.username;
     settings.password = with.password;
@@ -96,7 +97,7 @@ bool handshaker::checks_name() const {
 
 // A busy server does not tell its run ID. It gets only probes, among which is SCRIPT KILL.
 std::optional<error> handshaker::objection_to_run_id() const {
-    if (!checks_name() || !handshake_->plan().with_info || handshake_->hides_run_id()) return std::nullopt;
+    if (!handshake_->plan().with_info || handshake_->hides_run_id()) return std::nullopt;
     if (!handshake_->run_id().empty())
         return context_.node_listener().objection_to(owner_.node(), handshake_->run_id());
     if (owner_.is_for_probes()) return std::nullopt;
@@ -163,10 +164,6 @@ bool handshaker::handshake_reply(reply_view reply) {
             if (const auto round = handshake_->pending()) send(*round);
             break;
         case protocol::handshake::status::done:
-            if (const auto why = objection_to_run_id()) {
-                owner_.refused(*why);
-                break;
-            }
             stage_ = stage::none;
             return true;
         case protocol::handshake::status::failed:
@@ -221,7 +218,8 @@ bool handshaker::identify(reply_view slots) {
 // credential_source they are retried, since it may have better credentials by then. A user who may not run the commands
 // of the handshake is treated like a refused one. If that may be READONLY, there are other nodes for the reads.
 error handshaker::refusal(const error& why) const {
-    if (why == errc::cannot_connect && !context_.one_shard()) return why;  // the client refuses the node
+    if (why == errc::cannot_connect && (!context_.one_shard() || checks_name()))
+        return why;  // the client refuses the node
     const bool may_not = why.which() == errc::access_denied;
     if (why.which() != errc::authentication_failed && !may_not) return base::refused_handshake(why);
     const bool has_source = context_.authentication().asks_for(owner_.node());

@@ -188,7 +188,7 @@ void liveness_check::look(io::time_point now) {
     const auto found = life_.look(now, mux_.front(), !owner_.paused() && !mux_.empty());
     if (found == protocol::liveness::finding::recovered) recovered();
     if (generation != owner_.generation()) return;
-    owner_.report_publishing();
+    owner_.report_plain_write();
     if (generation != owner_.generation()) return;
     if (mux_.empty()) return rest(now);
     if (found == protocol::liveness::finding::silent) return silent(now, now - planned);

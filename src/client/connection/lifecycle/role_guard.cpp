@@ -20,10 +20,12 @@ routing::read_wish read_wish_of(const request& r) noexcept {
 // A proxy may pass the question on to any of its servers. A replica in a cluster answers with MOVED, and any
 // replica refuses the WAIT of a side channel.
 void role_guard::begin(const protocol::handshake& done) noexcept {
+    const bool is_proxy =
+        done.peer() == protocol::peer_kind::proxy || done.peer() == protocol::peer_kind::declared_proxy;
     takes_redirects_ = done.takes_redirects();
     redirects_reads_ = done.takes_redirects() && !done.reads_at_replica();
     is_active_ = context_.layout() == detail::layout::one_server && done.has_told_role() && !done.in_cluster() &&
-                 !owner_.greeting().may_be_proxy() && !owner_.reading() && !owner_.is_listener_only() &&
+                 !is_proxy && !owner_.reading() && !owner_.is_listener_only() &&
                  owner_.kept_for() == connection::purpose::calls;
     set_role(is_active_ && done.at_replica());
     plan_check();

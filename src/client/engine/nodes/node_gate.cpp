@@ -63,12 +63,10 @@ bool node_gate::frees_threads_from(routing::node_id node) const noexcept {
 
 // A command that blocks has that time on top of its timeout.
 bool node_gate::lets_wait(const request& r, node_timer& timer, io::time_point now) const noexcept {
+    const auto timeout = r.wire.blocking ? r.deadline() - r.wire.blocking->begun() : engine_.time_allowed(r);
     timer.outage.met(now);
-    return timer.outage.lets_wait({.number = r.number(),
-                                   .caller = r.order.caller,
-                                   .timeout = std::max(engine_.time_allowed(r), r.deadline() - now),
-                                   .deadline = r.deadline()},
-                                  now);
+    return timer.outage.lets_wait(
+        {.number = r.number(), .caller = r.order.caller, .timeout = timeout, .deadline = r.deadline()}, now);
 }
 
 bool node_gate::fails_fast(const request& r, routing::node_id node) {
@@ -319,6 +317,12 @@ void node_gate::expired(const request& r) noexcept try {
     timer_of(node).outage.outlasted(engine_.time_of_call(r), io::clock::now());
 } catch (const std::bad_alloc&) {
     // The outage counts from the next call.
+}
+
+void node_gate::failed(const request& r) noexcept {
+    if (!has_several_threads_) return;
+    if (const auto found = timers_.find(r.route.attempt.at()); found != timers_.end())
+        found->second.outage.failed(r.number());
 }
 
 void node_gate::falls_behind(connection& on, routing::duration allowed) {

@@ -38,6 +38,8 @@ class node_gate {
     void timed_out(connection& on, const request& r);
     /// The deadline of a request has passed, wherever it was.
     void expired(const request& r) noexcept;
+    /// A request is about to get an error, for any reason.
+    void failed(const request& r) noexcept;
     /// Its node has a queue that is too long for commands with so much time.
     void falls_behind(connection& on, routing::duration allowed);
 

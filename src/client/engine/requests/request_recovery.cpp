@@ -161,8 +161,8 @@ void request_recovery::refused(request& r, std::string_view text, bool is_withhe
 
 void request_recovery::turned_away(request& r, std::string_view text) noexcept try {
     const routing::node_id from = r.wire.on->node();
-    const routing::sequel then =
-        routing::after_refusal(r.route.attempt, describe_reply(r, text), engine_.router(), engine_.policy_for(r));
+    const routing::sequel then = routing::after_refusal(r.route.attempt, describe_reply(r, text, false),
+                                                        engine_.router(), engine_.policy_for(r));
     r.route.last_error = resp::read_server_error(text);
     ++engine_.tally(from).errors;
     engine_.gate().rejected(r, from, then.said.kind, then.next);
