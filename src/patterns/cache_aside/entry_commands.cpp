@@ -69,9 +69,12 @@ if field('value') == ARGV[1] then redis.call('DEL', key) end
 constexpr auto remove_lua = R"lua(
 local removed = redis.call('DEL', key)
 local other = other_replicas(true)
-if other or removed == 1 or ARGV[1] == '0' then return other end
-redis.call('HSET', key, 'format', format)
-redis.call('DEL', key)
+if other or ARGV[1] == '0' then return other end
+if removed == 0 then
+  redis.call('HSET', key, 'format', format)
+  redis.call('DEL', key)
+end
+return written(1)
 )lua";
 
 }  // namespace

@@ -140,6 +140,10 @@ class blocking_runner final : public runner {
         return last_shard_;
     }
 
+    std::shared_ptr<const shard_map> topology() override {
+        return !closed_.is_set() && !is_in_background() && client_->usable() ? client_->topology() : nullptr;
+    }
+
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         if (closed_.is_set()) throw exception{closed_error()};
         return std::make_unique<subscription>(*client_, channel);

@@ -180,6 +180,11 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         return client_ != nullptr ? client_share::shard_of(*client_, slot) : detail::client_extension::shard{};
     }
 
+    std::shared_ptr<const shard_map> topology() override {
+        const std::lock_guard guard{mutex_};
+        return client_ != nullptr && client_->usable() ? client_->topology() : nullptr;
+    }
+
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         const std::lock_guard guard{mutex_};
         if (client_ == nullptr) throw exception{closed_error()};

@@ -2,6 +2,8 @@
 //
 // The script of the write counts the primary's online replicas. If the client has expected another number, the script
 // says so instead of finishing, and is sent again. So what the client remembers only saves a round trip.
+//
+// A script that may not read INFO says that, too. Then the replicas of the client's topology count while they confirm.
 #pragma once
 
 #include <chrono>
@@ -18,10 +20,13 @@ using time_point = std::chrono::steady_clock::time_point;
 
 /// A replica that has stopped does not count as online after this time.
 inline constexpr std::chrono::milliseconds silence_shows_after{3100};
+/// A write tries so often, and for so long, whether a listed replica that was left out confirms again.
+inline constexpr std::chrono::milliseconds probe_interval{1000};
+inline constexpr std::chrono::milliseconds probe_time{250};
 
 /// Puts the Lua function `other_replicas(writes)` before a script. It reads replica_try::expectation from the last
 /// argument. If it returns something, the script must return that. Each reply waits for replicas, so a script that
-/// writes nothing must call it too.
+/// writes nothing must call it too. A script that has certainly written returns its number through `written(number)`.
 [[nodiscard]] std::string with_replica_count(std::string_view script);
 
 /// What the writes of one client have found out about the replicas of a shard.
@@ -32,10 +37,21 @@ class known_replicas {
     [[nodiscard]] bool may_have_stopped(time_point now) const noexcept { return silent_since_ && !is_overdue(now); }
     /// A replica without an offset is either new, and confirms at once, or is still loading its data.
     [[nodiscard]] bool needs_offset(time_point now) const noexcept { return has_loading_one_ || is_overdue(now); }
+    /// Whether scripts cannot count, so that listed() must tell of the replicas.
+    [[nodiscard]] bool goes_by_list() const noexcept { return goes_by_list_; }
 
     void counted(int online, time_point now) noexcept;
+    void not_counted() noexcept;
+    /// The topology has so many.
+    void listed(int replicas) noexcept;
     void confirmed(int replicas) noexcept;
-    void not_confirmed(int replicas, time_point sent) noexcept;
+    /// @param answered  how many of `replicas` have confirmed
+    void not_confirmed(int replicas, time_point sent, int answered = 0) noexcept;
+
+    /// Does for listed replicas what the lag does for counted ones.
+    void leave_out_silent(time_point now) noexcept;
+    /// Whether it is the caller's turn to wait for one replica more than online(), for probe_time.
+    [[nodiscard]] bool take_probe(time_point now) noexcept;
 
   private:
     [[nodiscard]] bool is_overdue(time_point now) const noexcept {
@@ -45,6 +61,11 @@ class known_replicas {
     int online_ = 0;
     bool has_loading_one_ = false;
     std::optional<time_point> silent_since_;
+
+    bool goes_by_list_ = false;
+    int listed_ = 0;
+    int answered_ = 0;  // how many had the last write that was not confirmed
+    time_point next_probe_;
 };
 
 /// What a write demands.
@@ -64,6 +85,7 @@ struct replica_try {
     int replicas = 0;
     std::string expectation = {};  ///< empty: the script does not count
     time_point deadline;
+    bool must_write = false;  ///< without INFO, replicas confirm only a script that writes
 };
 
 /// The tries of one write.
@@ -71,7 +93,7 @@ class replica_plan {
   public:
     replica_plan(const replica_terms& terms, time_point now) noexcept;
 
-    [[nodiscard]] replica_try next(const known_replicas& known, time_point now);
+    [[nodiscard]] replica_try next(known_replicas& known, time_point now);
     /// Takes the outcome of that try. Returns the outcome of the write; nullopt: another try follows.
     [[nodiscard]] std::optional<result<value>> take(result<value> reply, known_replicas& known, time_point now);
     /// Whether that try waits for more replicas than `least`.
@@ -88,6 +110,7 @@ class replica_plan {
     time_point last_resort_ = time_point::max();  // from then on, a renewal may do without replicas that are silent
     bool counts_;
     bool has_earlier_try_ = false;
+    bool may_probe_ = true;
     std::optional<error> unconfirmed_;  // says more than the timeout of a later try
 
     // Of the last try.

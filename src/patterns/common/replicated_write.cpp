@@ -3,13 +3,23 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "patterns/common/failures.hpp"
 
+#include <valkeyxx/shard_map.hpp>
 #include <valkeyxx/slot.hpp>
 
 namespace valkeyxx::patterns {
+namespace {
+
+std::optional<int> replicas_in(const shard_map* topology, std::uint16_t slot) {
+    const shard_info* const shard = topology != nullptr ? topology->shard_of(slot) : nullptr;
+    return shard != nullptr ? std::optional{static_cast<int>(shard->replicas.size())} : std::nullopt;
+}
+
+}  // namespace
 
 task<result<value>> write_replicated(runner& run, std::string_view key, replicated_script call, replica_terms terms,
                                      event stop) {
@@ -18,8 +28,12 @@ task<result<value>> write_replicated(runner& run, std::string_view key, replicat
     const std::uint16_t slot = key_slot(key);
     replica_plan plan{terms, now()};
     for (auto shard = run.shard_of(slot);;) {
-        const replica_try next =
-            run.replicas().with(shard.index, [&](const known_replicas& known) { return plan.next(known, now()); });
+        const bool needs_list = run.replicas().with(shard.index, std::mem_fn(&known_replicas::goes_by_list));
+        const auto listed = needs_list ? replicas_in(run.topology().get(), slot) : std::nullopt;
+        const replica_try next = run.replicas().with(shard.index, [&](known_replicas& known) {
+            if (listed) known.listed(*listed);
+            return plan.next(known, now());
+        });
         if (plan.waits_for_more() && shard.hangs_up_at_wait) {
             // The next write counts again, since the replicas may be gone by then.
             run.replicas().with(shard.index, [](known_replicas& known) { known.counted(0, now()); });

@@ -23,6 +23,7 @@
 namespace valkeyxx {
 class async_client;
 class client;
+class shard_map;
 }  // namespace valkeyxx
 
 namespace valkeyxx::patterns {
@@ -91,6 +92,8 @@ class runner {
     [[nodiscard]] virtual replica_memory& replicas() const noexcept = 0;
     /// A background_loop gets the last answer again, since its client may be ending.
     [[nodiscard]] virtual detail::client_extension::shard shard_of(std::uint16_t slot) = 0;
+    /// nullptr in a background_loop, and if the client has ended.
+    [[nodiscard]] virtual std::shared_ptr<const shard_map> topology() = 0;
 
     /// Subscribes to a shard channel; if the server refuses that, to the ordinary channel of this name.
     [[nodiscard]] virtual std::unique_ptr<channel_watch> subscribe(const std::string& channel) = 0;

@@ -87,14 +87,13 @@ if KEYS[2] then
   redis.call('SET', KEYS[2], string.format('%.0f', number), 'EX', string.format('%.0f', ahead + 86400))
 end
 if holder and ARGV[2] ~= '0' and redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then
-  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')
-  return number
+  return redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT') == 1 and written(number) or number
 end
 local left = holder and ARGV[2] ~= '0' and redis.call('PTTL', KEYS[1]) or 0
 if ARGV[2] == '0' or left < 0 then redis.call('SET', KEYS[1], ARGV[1])
 elseif holder then redis.call('PEXPIRE', KEYS[1], string.format('%.0f', math.max(left, ARGV[2])))
 else redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) end
-return number)")};
+return written(number))")};
     return *text;
 }
 
@@ -158,7 +157,7 @@ command<value> lock_commands::claim(const replica_try& how) const {
 // A server that tells of its replicas also tells their offsets, which confirm a renewal that has written nothing.
 command<value> lock_commands::renewal(milliseconds lease, const replica_try& how) const {
     const std::string span = in_milliseconds(lease);
-    if (options.confirmed_by == 0)
+    if (options.confirmed_by == 0 && !how.must_write)
         return safe_to_repeat(renew_script().call<value>({key}, {token, span, how.expectation}));
     return safe_to_repeat(claim_script().call<value>({key}, {token, span, "0", how.expectation}));
 }

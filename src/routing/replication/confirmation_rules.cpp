@@ -8,6 +8,7 @@
 #include "command_core/module_table.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/replication/replication.hpp"
+#include "routing/replication/script_proof.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/repeat_rule.hpp"
 #include "topology/node_facts.hpp"
@@ -109,7 +110,8 @@ bool is_repeated_if_unconfirmed(const command_facts& command, detail::call_optio
 bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept {
     switch (proof_for(command)) {
         case proof::none:
-            break;
+            return (command.info->id == command_id::eval || command.info->id == command_id::evalsha) &&
+                   reply.kind() == value_kind::simple_string && reply.text().starts_with(script_has_written);
         case proof::any:
             return true;
         case proof::not_null:

@@ -39,7 +39,7 @@ namespace valkeyxx::routing {
 [[nodiscard]] bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept;
 /// The same, and a transaction is covered if one of its commands is.
 [[nodiscard]] bool is_covered_by_wait(const command_facts& command, std::string_view request, reply_view reply);
-/// False: is_covered_by_wait() holds for no reply.
+/// False: is_covered_by_wait() holds for no reply, except for script_has_written from a user without INFO.
 [[nodiscard]] bool may_be_covered_by_wait(const command_facts& command) noexcept;
 
 /// The keys that the command may change, or depend on. One without keys, such as PUBLISH, may be about any write.

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <type_traits>
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/patterns/any_lock.hpp"
@@ -158,7 +159,7 @@ TEST_P(online_replicas, do_not_include_one_that_gets_or_loads_its_data) {
     slow.kill9();
 }
 
-TEST_P(online_replicas, are_unknown_to_a_user_without_info) {
+TEST_P(online_replicas, of_a_single_server_are_unknown_to_a_user_without_info) {
     attach_replica();
     const paused_node frozen{replica};
     primary.admin()({"ACL", "SETUSER", "default", "-info", "-wait"});
@@ -260,6 +261,108 @@ TEST_P(default_cluster_lock, is_not_acquired_or_renewed_while_a_replica_lags) {
     poll_until(
         "the key to be gone", [&] { return db.execute(exists("l")) == 0; }, 20s);
     EXPECT_TRUE(next.acquire());
+}
+
+template <class Servers>
+struct without_info : ::testing::TestWithParam<bool> {
+    static config as_user_of(Servers& servers) {
+        for (const local_node& node : servers.nodes()) {
+            if (node.is_sentinel) continue;
+            admin{node.address.port}(
+                {"ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-@dangerous", "+cluster", "-info"});
+        }
+        config settings = parse_url(servers.url("command_timeout=3600s&connect_timeout=3600s")).value();
+        settings.username = "app";
+        settings.password = "secret";
+        return settings;
+    }
+
+    // The lock must not count as acquired while only the primary has it.
+    void expect_no_owner_that_a_failover_forgets() {
+        servers.stall_replication("l");
+        any_lock first{this, {.lease = 1h}};
+        EXPECT_EQ(thrown_by([&] { return first.acquire(0ms); }), errc::timed_out);
+        servers.kill_primary("l");
+        servers.fail_over("l");
+        any_lock second{this, {}};
+        EXPECT_TRUE(second.acquire());
+        EXPECT_FALSE(first->held());
+    }
+
+    void expect_to_outlast_a_frozen_replica() {
+        any_lock mine{this, {.lease = stretched(3s), .renew = true}};
+        ASSERT_TRUE(mine.acquire());
+        const endpoint replica = servers.replicas_of("l").front();
+        servers.hang(replica);
+        db.execute(set("{l}timer", "", {.expiry = stretched(3s) + 3s}));
+        poll_until(
+            "the time to pass", [&] { return !db.execute(get("{l}timer")); }, 1min);
+        EXPECT_TRUE(mine->held());
+        EXPECT_TRUE(mine.release());
+        any_lock next{this, {.lease = 1h}};
+        EXPECT_TRUE(next.try_acquire());
+        EXPECT_TRUE(invalidate(this, "{l}k"));
+        servers.revive(replica);
+    }
+
+    Servers& servers = fresh<Servers>();
+    config settings = as_user_of(servers);
+    client_for<Servers> db{settings};
+    std::conditional_t<std::is_same_v<Servers, local_cluster>, async_cluster, async_client> async_db{settings};
+};
+using cluster_without_info = without_info<local_cluster>;
+using sentinel_without_info = without_info<local_sentinel>;
+INSTANTIATE_TEST_SUITE_P(, cluster_without_info, ::testing::Bool(), kind_of_client);
+INSTANTIATE_TEST_SUITE_P(, sentinel_without_info, ::testing::Bool(), kind_of_client);
+
+TEST_P(cluster_without_info, has_no_second_owner_after_a_stall_and_a_failover) {
+    expect_no_owner_that_a_failover_forgets();
+}
+
+TEST_P(sentinel_without_info, has_no_second_owner_after_a_stall_and_a_failover) {
+    expect_no_owner_that_a_failover_forgets();
+}
+
+TEST_P(cluster_without_info, outlasts_a_frozen_replica) {
+    expect_to_outlast_a_frozen_replica();
+}
+
+TEST_P(sentinel_without_info, outlasts_a_frozen_replica) {
+    expect_to_outlast_a_frozen_replica();
+}
+
+TEST_P(sentinel_without_info, keeps_its_owner_through_a_failover) {
+    expect_one_owner_through_a_failover(this);
+}
+
+// No offsets can confirm a second run.
+TEST_P(cluster_without_info, confirms_scripts_that_are_repeated) {
+    any_lock mine{this, {.lease = 1h, .fencing = true}};
+    ASSERT_TRUE(mine.acquire() && mine.extend(2h) && invalidate(this, "{l}k"));
+    servers.lose_next_reply({"EVALSHA"});
+    EXPECT_TRUE(mine.extend(3h));
+    servers.lose_next_reply({"EVALSHA"});
+    EXPECT_TRUE(invalidate(this, "{l}k"));
+    EXPECT_EQ(servers.lost_replies(), 2);
+    EXPECT_FALSE(any_lock(this, {}).try_acquire());
+}
+
+// The cluster goes on listing a stalled replica.
+TEST_P(cluster_without_info, leaves_out_a_silent_replica_until_it_confirms) {
+    servers.stall_replication("l");
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.try_acquire() && mine.release());
+    servers.resume_replication("l");
+    const cache_aside_options briefly{.invalidation_timeout = 2s};
+    poll_until("an invalidation to wait for the replica", [&] {
+        db.execute(set("{l}timer", "", {.expiry = patterns::probe_interval}));
+        poll_until("the next probe", [&] { return !db.execute(get("{l}timer")); });
+        EXPECT_TRUE(invalidate(this, "{l}k"));
+        servers.stall_replication("l");
+        const bool has_waited = !invalidate(this, "{l}k", briefly);
+        servers.resume_replication("l");
+        return has_waited;
+    });
 }
 
 }  // namespace

@@ -6,7 +6,10 @@
 #include <string>
 
 #include "patterns/common/replica_rules.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "support/wire.hpp"
+
+#include <valkeyxx/command.hpp>
 
 namespace valkeyxx::patterns::replica_rules_test {
 namespace {
@@ -56,7 +59,7 @@ TEST_F(replica_rules, write_is_sent_again_with_the_number_that_the_script_has_co
 }
 
 TEST_F(replica_rules, count_that_contradicts_the_question_causes_no_further_try) {
-    for (const result<value>& odd : {number(-1), number(-31), result<value>{only(1)}, result<value>{only(-1)}}) {
+    for (const result<value>& odd : {number(-1), number(-32), result<value>{only(1)}, result<value>{only(-1)}}) {
         begin({});
         next();
         EXPECT_TRUE(take(odd));
@@ -158,6 +161,117 @@ TEST_F(replica_rules, refusal_of_wait_names_the_setting_unless_it_passes) {
     };
     EXPECT_TRUE(text_after("ERR unknown command 'WAIT'").contains("wait_for_replicas = false"));
     EXPECT_FALSE(text_after("ERR WAIT cannot be used with replica instances").contains("wait_for_replicas"));
+}
+
+struct listed_replicas : replica_rules {
+    listed_replicas() {
+        known.not_counted();
+        known.listed(2);
+    }
+    void let_fall_silent(int answering) {
+        begin({});
+        const replica_try first = next();
+        now = first.deadline;
+        ASSERT_FALSE(take(routing::too_few_replicas(answering, first.replicas)));
+        ASSERT_EQ(next().replicas, answering);
+        ASSERT_TRUE(take(number(1)).value());
+    }
+    int replicas_of_a_write() {
+        begin({});
+        const int replicas = next().replicas;
+        EXPECT_TRUE(take(number(1)).value());
+        return replicas;
+    }
+};
+
+TEST_F(replica_rules, list_counts_only_while_the_script_cannot) {
+    known.listed(3);
+    begin({});
+    EXPECT_EQ(next().expectation, "1 1 0");
+    EXPECT_FALSE(take(only(0)));
+    next();
+    EXPECT_FALSE(take(number(-31)));
+    known.listed(3);
+    EXPECT_EQ(next().expectation, "3 3 0 listed");
+    EXPECT_FALSE(take(only(2)));
+    EXPECT_EQ(next().expectation, "2 2 0");
+}
+
+TEST_F(listed_replicas, are_left_out_one_by_one_after_their_silence) {
+    const time_point start = now;
+    let_fall_silent(1);
+    EXPECT_EQ(now, start + silence_shows_after);
+    known.not_counted();  // the late reply to another write
+    known.listed(2);
+    EXPECT_EQ(replicas_of_a_write(), 1);
+    let_fall_silent(0);
+    EXPECT_EQ(replicas_of_a_write(), 0);
+}
+
+TEST_F(listed_replicas, are_not_left_out_after_a_short_silence) {
+    begin({.deadline = now + 3s});
+    EXPECT_EQ(time_out().value().error(), errc::timed_out);
+    EXPECT_EQ(replicas_of_a_write(), 2);
+    now += 1h;
+    EXPECT_EQ(replicas_of_a_write(), 2);
+}
+
+TEST_F(listed_replicas, that_are_left_out_delay_one_write_in_an_interval_briefly) {
+    let_fall_silent(0);
+    const time_point start = now += probe_interval;
+    begin({});
+    EXPECT_FALSE(time_out());
+    EXPECT_EQ(now, start + probe_time);
+    EXPECT_EQ(next().replicas, 0);
+    EXPECT_EQ(replicas_of_a_write(), 0);
+
+    const time_point later = now += probe_interval;
+    begin_renewal(300ms);
+    EXPECT_FALSE(time_out());
+    EXPECT_EQ(now, later + 25ms);
+    now += probe_interval;
+    EXPECT_EQ(next().replicas, 0);
+}
+
+TEST_F(listed_replicas, count_again_once_they_confirm_a_write) {
+    let_fall_silent(0);
+    now += probe_interval;
+    begin({});
+    EXPECT_EQ(next().replicas, 1);
+    EXPECT_EQ(take(error{errc::server_error, "NOTWRITTEN so"}).value()->view().as_integer().value_or(-1), 0);
+    EXPECT_EQ(replicas_of_a_write(), 0);
+    now += probe_interval;
+    for (const int replicas : {1, 2, 2}) EXPECT_EQ(replicas_of_a_write(), replicas);
+}
+
+TEST_F(listed_replicas, confirm_a_script_whose_reply_proves_a_write) {
+    const value proof = testing::reply_from("+VALKEYXX_WROTE 1800000000000000\r\n");
+    EXPECT_TRUE(routing::is_covered_by_wait(raw("EVALSHA", "0", 0).encoded().facts(), proof));
+    EXPECT_FALSE(routing::is_covered_by_wait(raw("EVALSHA", "0", 0).encoded().facts(), testing::reply_from("+OK\r\n")));
+    EXPECT_FALSE(routing::is_covered_by_wait(raw("PING").encoded().facts(), proof));
+    begin({});
+    EXPECT_TRUE(next().must_write);
+    EXPECT_EQ(take(proof).value()->view().as_integer().value_or(0), 1800000000000000);
+}
+
+TEST_F(listed_replicas, follow_the_topology) {
+    let_fall_silent(1);
+    known.listed(3);
+    EXPECT_EQ(replicas_of_a_write(), 2);
+    known.listed(0);
+    now += probe_interval;
+    EXPECT_EQ(replicas_of_a_write(), 0);
+    known.listed(100);
+    EXPECT_EQ(replicas_of_a_write(), 30);
+}
+
+TEST_F(listed_replicas, never_lower_the_named_number) {
+    let_fall_silent(0);
+    now += probe_interval;
+    begin({.least = 1});
+    const replica_try first = next();
+    EXPECT_EQ(first.replicas, 1);
+    EXPECT_EQ(first.deadline, time_point::max());
 }
 
 }  // namespace
