@@ -65,6 +65,7 @@ class failed_call {
         if ((met & ~(waits | harmless_refusals(met))) != 0) return true;
         // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
         if (call_.blocks() && (met & writes_paused) != 0) return true;
+        if (has_left_wait_to_other_thread(nodes)) return true;
         const time_point last_chance = call_.deadline - time_needed() - after_delay - settings().connect_timeout;
         return has_timed_out() && (stage_.history.during(nodes, last_chance, ended_) & waits) != 0;
     }
@@ -135,6 +136,17 @@ class failed_call {
         const bool has_retries = call_.how < way::session && !call_.options.no_retry &&
                                  call_.options.target < aim::default_node && call_.what != verb::ping;
         return has_retries && settings().when_down != down_policy::fail && settings().protocol == 3 && !has_limit();
+    }
+
+    // It has failed unsent in place of a timeout: the delay had begun a whole timeout earlier, and had hardly ended.
+    [[nodiscard]] bool has_left_wait_to_other_thread(node_set nodes) const {
+        const plan& p = stage_.plan.servers;
+        if (!stage_.plan.synchronous || stage_.plan.callers < 2 || p.shards < 2 || failure_ != errc::cannot_connect)
+            return false;
+        const auto was_delayed_until = [&](time_point when) {
+            return (stage_.history.during(nodes, when - after_delay - settings().connect_timeout, when) & waits) != 0;
+        };
+        return was_delayed_until(ended_ - (call_.deadline - call_.started)) && was_delayed_until(ended_);
     }
 
     // A refusal ends no connection, and one of writes does not concern a read that follows no write.
