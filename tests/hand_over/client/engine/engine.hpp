@@ -240,6 +240,11 @@ class engine {
         [[nodiscard]] static bool wants_starts() { return false; }
     };
     [[nodiscard]] static reporter report() { return {}; }
+    struct node_gate {
+        static void threads_meet() {}
+    };
+    [[nodiscard]] static node_gate gate() { return {}; }
+    [[nodiscard]] static bool uses_sentinel() { return false; }
     [[nodiscard]] static bool quiet() { return true; }
     [[nodiscard]] static bool at_rest() { return false; }
     void called(io::time_point /*now*/) {}
