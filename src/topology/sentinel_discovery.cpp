@@ -246,7 +246,9 @@ bool sentinel_discovery::enough(const std::vector<claim>& all, time_point now) c
     if (open_.empty()) return true;
     if (all.empty()) return false;
     if (found_ && all.front().epoch > found_->epoch) return true;
-    if (all.front().voters.size() >= majority() && !awaits_announcers() && !url_.is_provisional()) return true;
+    // A new client has heard no announcement, and only the leader of a failover knows of it.
+    const bool needs_all = !found_ || awaits_announcers() || url_.is_provisional();
+    if (all.front().voters.size() >= majority() && !needs_all) return true;
     return now >= end_of_patience();
 }
 

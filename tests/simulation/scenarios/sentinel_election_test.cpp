@@ -295,6 +295,21 @@ SCENARIO_FOR(election, is_found_by_a_client_that_starts_during_it, const char* o
     EXPECT_TRUE(old.written_keys().empty());
 }
 
+struct election_among_three {
+    deployment servers{three_sentinels};
+};
+
+SCENARIO(election_among_three, is_found_by_a_new_client_if_the_leader_answers_last) {
+    scripted_sentinel& leader = servers.sentinel(2);
+    leader.announce_election();
+    leader.stop();
+    client c{servers.settings()};
+    const auto write = start(c, incr("k"));
+    pass(100ms);
+    leader.resume();
+    EXPECT_EQ(ending_of(write.get()), "timed_out, not run");
+}
+
 SCENARIO(election, lets_writes_fail_at_once_with_when_down_fail_if_the_primary_is_dead) {
     async_client c{servers.settings("when_down=fail")};
     announce_to(c);

@@ -236,12 +236,21 @@ TEST_F(discovery, replica_that_most_find_up_is_one) {
     EXPECT_EQ(three.found()->replicas.size(), 1U);
 }
 
+TEST_F(discovery, of_a_new_client_gives_the_last_sentinel_a_moment) {
+    three.begin(now);
+    three.answered(foo, report_of(a, 3, {bar, baz}), now);
+    three.answered(baz, report_of(a, 3, {foo, bar}), now);
+    EXPECT_EQ(three.next(now).what, what::wait);
+    EXPECT_EQ(three.next(now + 250ms).what, what::verify);
+}
+
 TEST_F(discovery, majority_that_agrees_need_not_wait_for_the_rest) {
+    settle(a, 3);
     three.begin(now);
     three.answered(foo, report_of(a, 3, {bar, baz}), now);
     EXPECT_EQ(three.next(now).what, what::wait);
     three.answered(baz, report_of(a, 3, {foo, bar}), now);
-    EXPECT_EQ(three.next(now).what, what::verify);
+    EXPECT_EQ(three.next(now).what, what::keep);
 }
 
 TEST_F(discovery, minority_waits_for_the_rest_and_not_for_ever) {
@@ -473,7 +482,7 @@ TEST_F(discovery, late_answer_with_a_newer_epoch_asks_for_another_round) {
     three.answered(foo, report_of(a, 3, {bar, baz}), now);
     three.answered(bar, report_of(a, 3, {foo, baz}), now);
     three.role_told(a, role::primary);
-    EXPECT_EQ(three.next(now).what, what::adopt);
+    EXPECT_EQ(three.next(now + 250ms).what, what::adopt);
     EXPECT_TRUE(three.answered(baz, report_of(b, 4, {foo, bar}), now));
     EXPECT_FALSE(three.answered(baz, report_of(a, 3, {foo, bar}), now));
 }
