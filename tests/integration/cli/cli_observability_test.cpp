@@ -231,8 +231,8 @@ TEST(logs, are_written_by_the_program) {
         EXPECT_EQ(line.find("guessed"), std::string::npos) << line;
         EXPECT_EQ(line.find("hush"), std::string::npos) << line;
     }
-    EXPECT_GE(events["disconnected"], 1);
-    EXPECT_LE(events["disconnected"], 10) << "an outage does not flood the log";
+    EXPECT_GE(events["authentication_failed"], 1);
+    EXPECT_LE(events["authentication_failed"], 10) << "an outage does not flood the log";
     EXPECT_EQ(events["command_failed"], 1);
     const auto said = cli({"exec", "--url", nodes().url(), "--log", "-", "PING"});
     EXPECT_EQ(said.exit_code, 0);

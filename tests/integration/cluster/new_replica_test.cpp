@@ -18,14 +18,19 @@ TEST(new_replica, gets_a_command_for_all_nodes_unless_it_is_loading) {
     const std::string replica_id(40, 'b');
     std::atomic<bool> is_loading = true;
     std::atomic<int> runs = 0;
+    std::atomic<std::uint16_t> port{0};
+    const auto slots = [&] {
+        const std::string node = resp::array({resp::bulk("127.0.0.1"), resp::integer(port), resp::bulk(primary_id)});
+        return resp::array({resp::array({resp::integer(0), resp::integer(16383), node})});
+    };
     fake_server replica{fake_server::handler{[&](const request& r) -> answer {
         if (is_command(r, "CLUSTER") && r[1] == "MYID") return resp::bulk(replica_id);
+        if (is_command(r, "CLUSTER") && r[1] == "SLOTS" && !is_loading) return slots();
         if (!is_command(r, "SCRIPT")) return answer_greeting(r).value_or(resp::error("LOADING the dataset"));
         if (is_loading) return resp::error("LOADING the dataset");
         ++runs;
         return resp::status("OK");
     }}};
-    std::atomic<std::uint16_t> port{0};
     fake_server primary{fake_server::handler{[&](const request& r) -> answer {
         if (!is_command(r, "CLUSTER")) return answer_greeting(r).value_or(resp::status("OK"));
         if (r[1] == "MYID") return resp::bulk(primary_id);
@@ -36,8 +41,7 @@ TEST(new_replica, gets_a_command_for_all_nodes_unless_it_is_loading) {
                               "@1 myself,master - 0 0 1 connected 0-16383\n" + replica_id + " 127.0.0.1:" +
                               std::to_string(replica.port()) + "@2 slave " + primary_id + " 0 0 1 connected\n");
         }
-        const std::string node = resp::array({resp::bulk("127.0.0.1"), resp::integer(port), resp::bulk(primary_id)});
-        return resp::array({resp::array({resp::integer(0), resp::integer(16383), node})});
+        return slots();
     }}};
     port = primary.port();
 

@@ -193,10 +193,14 @@ TEST_P(locks, go_on_if_the_primary_becomes_a_replica_before_the_confirmation) {
     EXPECT_EQ(ended.get(), errc::client_closed);
 }
 
-// A writable replica runs the script and refuses WAIT, like a primary that is replaced between the two.
+// A writable replica runs the script and refuses WAIT, like a primary that is replaced between the two. It hides its
+// role, or the client would go to its primary.
 TEST_P(locks, go_on_if_a_replica_refuses_their_wait) {
     const local_server successor;
     client admin{url};
+    db = client{url + "&protocol=2"};
+    async_db = async_client{url + "&protocol=2"};
+    admin.execute(raw("ACL", "SETUSER", "default", "-role"));
     admin.execute(raw("CONFIG", "SET", "replica-read-only", "no"), raw("CONFIG", "RESETSTAT"),
                   raw("REPLICAOF", "127.0.0.1", successor.primary_of("l").port));
     any_lock mine{this, {.lease = 1h, .confirmed_by = 1}};
@@ -207,7 +211,8 @@ TEST_P(locks, go_on_if_a_replica_refuses_their_wait) {
         const auto at = counts.find(label);
         return at != std::string::npos && std::stoi(counts.substr(at + label.size())) > 1;
     }));
-    admin.execute(raw("REPLICAOF", "NO", "ONE"), raw("CONFIG", "SET", "replica-read-only", "yes"));
+    admin.execute(raw("REPLICAOF", "NO", "ONE"), raw("CONFIG", "SET", "replica-read-only", "yes"),
+                  raw("ACL", "SETUSER", "default", "+role"));
     db.close();
     async_db.close();
     EXPECT_EQ(ended.get(), errc::client_closed);
