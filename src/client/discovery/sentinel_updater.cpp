@@ -390,9 +390,9 @@ std::optional<error> sentinel_updater::objection_to(routing::node_id node, std::
     };
     const bool is_candidate = std::ranges::any_of(verifying_ | std::views::keys, is_other);
     if (!is_candidate && !(found && is_other(found->primary))) return std::nullopt;
-    const error why{errc::cannot_connect,
-                    "the server has another run ID than the primary that the sentinels monitor: its host name is "
-                    "outdated, or it has restarted in the last 10 s"};
+    error why{errc::cannot_connect,
+              "the server has another run ID than the primary that the sentinels monitor: its host name is "
+              "outdated, or it has restarted in the last 10 s"};
     engine_.report().tell(
         &observer::happened,
         {.name = "wrong_node", .level = log_level::warning, .node = &engine_.router().at(node), .why = &why});
