@@ -20,6 +20,12 @@ constexpr auto changes_of_nodes = std::to_array<std::string_view>(
     {"ACL DELUSER", "ACL LOAD", "ACL SAVE", "ACL SETUSER", "COMMANDLOG RESET", "CONFIG RESETSTAT", "CONFIG REWRITE",
      "CONFIG SET", "LATENCY RESET", "SCRIPT FLUSH", "SLOWLOG RESET"});
 
+// The library wants a target for these in a cluster, too.
+constexpr auto for_one_node = std::to_array<std::string_view>(
+    {"BGREWRITEAOF", "BGSAVE", "CLIENT KILL", "CLIENT PAUSE", "CLIENT UNBLOCK", "CLIENT UNPAUSE", "CLUSTER BUMPEPOCH",
+     "CLUSTER FAILOVER", "CLUSTER SAVECONFIG", "CLUSTER SET-CONFIG-EPOCH", "FAILOVER", "MODULE LOAD", "MODULE LOADEX",
+     "MODULE UNLOAD", "REPLICAOF", "SAVE", "SCAN", "SLAVEOF"});
+
 constexpr auto loads = std::to_array<std::string_view>({"FUNCTION LOAD", "SCRIPT LOAD"});
 constexpr auto scripts =
     std::to_array<std::string_view>({"EVAL", "EVAL_RO", "EVALSHA", "EVALSHA_RO", "FCALL", "FCALL_RO"});
@@ -85,7 +91,7 @@ placement decide(word_span words, const situation& now, bool in_transaction) {
         if (!is_one_server) return place_in_transaction(words, now);
     }
     if (!now.is_cluster && !now.is_service) return {};
-    if (!now.named && needs_node(words))
+    if (!now.named && (needs_node(words) || (now.is_cluster && is_among(for_one_node, words))))
         return {.where = place::refused, .refusal = std::string{words[0]} + " needs a node: use " + node_option(now)};
     if (!now.is_cluster) return {};
     const bool needs_choice = is_among(changes_of_shards, words) || is_among(changes_of_nodes, words);

@@ -49,6 +49,7 @@ void replace_wrong_address(config& settings, const named_node& named, const time
 // The program reads at the single server that it is given, whatever its role.
 void use_named_server(config& settings, redirects rule) {
     if (settings.cluster || !settings.service.empty()) return;
+    settings.never_cluster = true;  // The program has decided where its commands may run.
     if (rule == redirects::refused) settings.max_redirects = 0;
     if (!settings.replicas.empty() || settings.reads != read_from::primary) return;
     settings.may_be_cluster = settings.read_own_writes = false;
@@ -68,8 +69,8 @@ void adapt_to_replica(config& settings, node_link& link, const time_limit& limit
 any_client::any_client(config settings, std::optional<time_limit> limit, redirects rule)
     : settings_{std::move(settings)}, limit_{limit}, redirects_{rule} {
     const auto& seeds = settings_.seeds;
-    const bool socket = !seeds.empty() && seeds.front().is_unix_socket();  // never a cluster
-    if (!settings_.service.empty() || socket || !settings_.replicas.empty()) {
+    const bool is_alone = seeds.size() == 1 && (seeds.front().is_unix_socket() || settings_.never_cluster);
+    if (!settings_.service.empty() || is_alone || !settings_.replicas.empty()) {
         use_named_server(settings_, rule);
     } else if (seeds.size() == 1) {
         unasked_.emplace(for_first_contact(settings_), seeds.front());

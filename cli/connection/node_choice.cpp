@@ -20,12 +20,13 @@ constexpr std::array<std::string_view, 4> of_all{"CAT", "GENPASS", "HELP", "KEYS
 // Where the library sends commands without a target, and the program WAIT. A test compares these lists with its table.
 constexpr auto for_all_nodes = std::to_array<std::string_view>(
     {"ACL DELUSER", "ACL SAVE", "ACL SETUSER", "COMMANDLOG GET", "COMMANDLOG LEN", "COMMANDLOG RESET",
-     "CONFIG RESETSTAT", "CONFIG REWRITE", "CONFIG SET", "LATENCY RESET", "SCRIPT FLUSH", "SCRIPT LOAD", "SLOWLOG GET",
-     "SLOWLOG LEN", "SLOWLOG RESET"});
-constexpr auto for_all_primaries =
-    std::to_array<std::string_view>({"CLUSTER SLOT-STATS", "DBSIZE", "FLUSHALL", "FLUSHDB", "FUNCTION DELETE",
-                                     "FUNCTION FLUSH", "FUNCTION KILL", "FUNCTION LOAD", "FUNCTION RESTORE", "KEYS",
-                                     "MEMORY PURGE", "PING", "SCRIPT EXISTS", "SCRIPT KILL", "WAIT", "WAITAOF"});
+     "CONFIG RESETSTAT", "CONFIG REWRITE", "CONFIG SET", "LATENCY RESET", "PUBSUB CHANNELS", "PUBSUB NUMPAT",
+     "PUBSUB NUMSUB", "PUBSUB SHARDCHANNELS", "SCRIPT FLUSH", "SCRIPT LOAD", "SLOWLOG GET", "SLOWLOG LEN",
+     "SLOWLOG RESET"});
+constexpr auto for_all_primaries = std::to_array<std::string_view>(
+    {"CLUSTER SLOT-STATS", "DBSIZE", "FLUSHALL", "FLUSHDB", "FUNCTION DELETE", "FUNCTION FLUSH", "FUNCTION KILL",
+     "FUNCTION LOAD", "FUNCTION RESTORE", "KEYS", "MEMORY PURGE", "PING", "RANDOMKEY", "SCRIPT EXISTS", "SCRIPT KILL",
+     "WAIT", "WAITAOF"});
 
 }  // namespace
 

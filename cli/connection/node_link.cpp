@@ -39,6 +39,7 @@ config settings_for_node(config settings, const endpoint& address) {
     settings.cache = {};
     // These need several nodes.
     settings.cluster = settings.may_be_cluster = false;
+    settings.never_cluster = true;
     settings.service.clear();
     settings.replicas.clear();
     settings.read_own_writes = false;

@@ -84,9 +84,7 @@ std::shared_ptr<observer> observation::watcher() const {
     std::vector<std::shared_ptr<observer>> all;
     if (!log_.empty()) {
         const auto file = std::make_shared<log_file>(log_, format_ == "json");
-        const auto write = [file](const log_record& r) {
-            if (r.event != "cluster_not_enabled") file->write(r);  // the program uses single nodes on purpose
-        };
+        const auto write = [file](const log_record& r) { file->write(r); };
         all.push_back(std::make_shared<log_observer>(write, log_options{.failed_commands = true}));
     }
     if (port_ >= 0) {

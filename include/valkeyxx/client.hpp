@@ -1,4 +1,4 @@
-// The synchronous client of a single server, and the interface that all synchronous clients share.
+// The synchronous client for whatever servers its URL leads to, and the interface that all synchronous clients share.
 //
 //   vk::client client{"valkey://127.0.0.1:6379"};
 //   client.execute(set("user:1", "ada"));

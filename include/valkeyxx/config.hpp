@@ -370,8 +370,8 @@ struct config {
     std::shared_ptr<observer> watcher = {};
 
     /// Says that the seeds are nodes of a cluster. A `client` or `async_client` then works like a `cluster` or
-    /// `async_cluster`; those two classes do not need this option. A URL with `valkey+cluster://` and several hosts
-    /// sets it.
+    /// `async_cluster` from the start. Without it, such a client has one seed, and does so once that server turns out
+    /// to be a node of a cluster. A URL with `valkey+cluster://` and several hosts sets it.
     /// URL: cluster=yes|no
     bool cluster = false;
 
@@ -392,6 +392,11 @@ struct config {
     /// server.
     /// URL: valkey+cluster:// with one host
     bool may_be_cluster = false;
+
+    /// A `client` or `async_client` uses only its seed, even if that is a node of a cluster. DBSIZE and scans then see
+    /// only the keys of that node, and a command for another key fails with MOVED. `cluster` overrides it.
+    /// URL: cluster=no
+    bool never_cluster = false;
 };
 
 /// Parses a URL of the form `valkey://[user:password@]host[:port][,host[:port]...][/database][?option=value&...]`.

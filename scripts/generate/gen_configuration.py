@@ -31,7 +31,7 @@ STRUCTS = {"config": "", "tls_options": "tls.", "cache_options": "cache."}
 GROUPS = {
     "first": "seeds cluster username password tls command_timeout connect_timeout reads repeat confirmed_by",
     "connections": """database client_name framework protocol on_connect no_evict no_touch credentials proxy
-        address_remap remap_seeds may_be_cluster""",
+        address_remap remap_seeds may_be_cluster never_cluster""",
     "tls": """tls.enabled tls.ca_file tls.ca_directory tls.ca_certificates tls.certificate_file tls.certificate
         tls.private_key_file tls.private_key tls.private_key_password tls.server_name tls.verify tls.ocsp
         tls.min_version tls.ciphers tls.cipher_suites""",

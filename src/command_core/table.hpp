@@ -116,7 +116,7 @@ enum class command_reach : std::uint8_t {
     reports_node,    ///< it describes the node that runs it
     acts_on_node,    ///< it changes only the node that runs it
     by_arguments,    ///< see slot_arguments.hpp
-    shard_channels,  ///< the primaries of the shard channels that are its arguments
+    shard_channels,  ///< the nodes of the shards whose channels are its arguments
     all_shards,      ///< every primary
     all_nodes,       ///< every node of a cluster; outside a cluster, the primary
     all_servers,     ///< every primary and replica, also outside a cluster

@@ -90,6 +90,26 @@ void check_replicas(config& settings, layout servers) {
     }
 }
 
+bool is_set_but_disabled(const tls_options& tls) {
+    // A new member does not compile until it is listed here.
+    const auto& [enabled, ca_file, ca_directory, ca_certificates, certificate_file, certificate, key_file, key,
+                 key_password, server_name, verify, ocsp, min_version, ciphers, cipher_suites] = tls;
+    if (enabled) return false;
+    const auto texts = {&ca_file, &ca_directory, &ca_certificates, &certificate_file, &certificate,  &key_file,
+                        &key,     &key_password, &server_name,     &ciphers,          &cipher_suites};
+    const tls_options usual;
+    return verify != usual.verify || ocsp != usual.ocsp || min_version != usual.min_version ||
+           std::ranges::any_of(texts, [](const std::string* text) { return !text->empty(); });
+}
+
+// Otherwise the password would cross the network in clear text.
+void check_tls(const tls_options& tls, const std::string& member) {
+    if (is_set_but_disabled(tls)) {
+        refuse("config::" + member + " has options, but its connections would not be encrypted: set " + member +
+               ".enabled, or leave the options out");
+    }
+}
+
 // A longer duration could overflow when it is added to a time.
 constexpr std::chrono::hours longest_duration{24 * 365};
 
@@ -109,6 +129,8 @@ config checked(config settings, layout servers) {
     for (endpoint& seed : settings.seeds) check_address(settings, seed, "seed", servers);
     check_replicas(settings, servers);
     if (const auto problem = urls::problem_of(settings.proxy); !problem.empty()) refuse("config::proxy: " + problem);
+    check_tls(settings.tls, "tls");
+    if (settings.sentinel_tls) check_tls(*settings.sentinel_tls, "sentinel_tls");
     if (settings.protocol != 2 && settings.protocol != 3) refuse("config::protocol is neither 2 nor 3");
     if (settings.credentials && !(settings.username.empty() && settings.password.empty())) {
         refuse("config::credentials cannot be combined with a user or password");
@@ -174,15 +196,6 @@ config checked(config settings, layout servers) {
     check_duration("cache.max_silence", settings.cache.max_silence, 2ms);
     check_duration("cache.check_interval", settings.cache.check_interval, 0ms);
     settings.cache.enabled = settings.cache.enabled || settings.cache.shared;
-    if (servers == layout::undecided) return settings;  // the rest follows when the seed has answered
-    // With one shard, no room has to be left for others.
-    const std::size_t shares = servers == layout::cluster ? 2 : 1;
-    if (settings.max_in_flight_per_shard == 0) {
-        settings.max_in_flight_per_shard = std::max<std::size_t>(settings.max_in_flight / shares, 1);
-    }
-    if (settings.max_bytes_in_flight_per_shard == 0) {
-        settings.max_bytes_in_flight_per_shard = std::max<std::size_t>(settings.max_bytes_in_flight / shares, 1);
-    }
     return settings;
 }
 

@@ -135,6 +135,7 @@ bool take_flag(config& c, std::string_view text) {
 // The option overrides the scheme.
 bool take_cluster(config& c, std::string_view text) {
     c.may_be_cluster = false;
+    c.never_cluster = text == "no";
     return take_flag<&config::cluster>(c, text);
 }
 

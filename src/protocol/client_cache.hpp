@@ -51,6 +51,8 @@ class client_cache {
 
     /// @param slots_move  true for a cluster: if an absent key is created on another node, the client is not notified
     client_cache(const cache_options& limits, bool slots_move);
+    /// The server has turned out to be a node of a cluster.
+    void let_slots_move() noexcept { slots_move_ = true; }
     ~client_cache();
     client_cache(const client_cache&) = delete;
     client_cache& operator=(const client_cache&) = delete;

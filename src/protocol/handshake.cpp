@@ -87,6 +87,12 @@ bool is_refused_for_now(reply_view reply) {
     return reply.is_error() && is_busy(reply.text());
 }
 
+std::string accepted_client_name(std::string name) {
+    const auto is_refused = [](char c) { return c < '!' || c > '~'; };
+    std::ranges::replace_if(name, is_refused, '_');
+    return name;
+}
+
 bool needs_no_password(std::string_view refusal) noexcept {
     return refusal.starts_with("ERR AUTH <password> called without any password configured") ||
            refusal.starts_with("ERR Client sent AUTH, but no password is set");

@@ -241,4 +241,7 @@ class handshake {
     std::string not_tracking_ = "RESP2 does not support invalidation messages";
 };
 
+/// The name with `_` for each byte that CLIENT SETNAME refuses.
+[[nodiscard]] std::string accepted_client_name(std::string name);
+
 }  // namespace valkeyxx::protocol

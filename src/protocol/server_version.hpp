@@ -27,6 +27,8 @@ class server_version {
     /// Whether the server may write an invalidation into the middle of a reply, such as that to EXEC.
     [[nodiscard]] bool misplaces_invalidations() const noexcept { return is_before({7, 0, 5}); }
     [[nodiscard]] bool lacks_eval_ro() const noexcept { return is_before({7, 0, 0}); }
+    /// Whether a node does not tell the others of CLUSTER FORGET.
+    [[nodiscard]] bool keeps_forget_to_itself() const noexcept { return is_before({7, 2, 0}); }
     /// Whether a primary may keep writes paused for ten seconds, although CLUSTER FAILOVER has ended.
     [[nodiscard]] bool stays_paused_after_failover() const noexcept { return is_before({7, 0, 0}); }
     /// Whether it leaves quotation marks and backslashes unescaped in the lines of MONITOR. Redis has no version 8.1.

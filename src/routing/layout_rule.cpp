@@ -1,10 +1,27 @@
 #include "routing/layout_rule.hpp"
 
 #include "base/refused_login.hpp"
+#include "command_core/table.hpp"
 #include "routing/own_queries.hpp"
+#include "routing/retry/program_error.hpp"
 #include "topology/cluster_reply.hpp"
 
 namespace valkeyxx::routing {
+
+// In RESP3, HELLO has told. A script of the user can return any text as an error.
+bool shows_cluster(const command_facts& command, std::string_view reply, int protocol) {
+    const bool is_own = command.info->has(command_flags::of_pattern) || command.how == handling::once_script;
+    const bool may_be_made_up = runs_program(command) && !is_own;
+    return protocol == 2 && !may_be_made_up && read_error_of(command, reply, retry_on::everything).by_cluster();
+}
+
+error with_way_to_seed(const error& why) {
+    if (why != errc::cannot_connect && why != errc::timed_out && why != errc::no_topology) return why;
+    return error{{.code = why.which(),
+                  .text = why.text() + " (the server in the URL is a node of a cluster, so the client needs the other "
+                                       "nodes; to use only that server, add cluster=no to the URL)",
+                  .server_code = std::string{why.server_code()}}};
+}
 
 error no_answer_of_seed(const endpoint& seed, const std::string& problem) {
     const error late{errc::timed_out, "not sent, since " + seed.text() +

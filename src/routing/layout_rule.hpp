@@ -1,19 +1,20 @@
-// Decides from a seed's answers to CLUSTER SLOTS whether it is a node of a cluster: see config::may_be_cluster.
-//
-// The decision is final, so an outage must not make it: a node that is down, loads its data or refuses the password
-// has not answered yet.
+// Decides whether the only seed of a client is a node of a cluster.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
+#include <valkeyxx/command.hpp>
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::routing {
 
+/// For config::may_be_cluster: decides from the seed's answers to CLUSTER SLOTS. The seed is not asked again, so an
+/// outage must not decide: a node that is down, loads its data or refuses the password has not answered yet.
 class layout_rule {
   public:
     enum class verdict : std::uint8_t { cluster, one_server, ask_again };
@@ -36,6 +37,16 @@ class layout_rule {
 
     int unanswered_in_a_row_ = 0;
 };
+
+inline constexpr const char* server_is_in_cluster = "the server has turned out to be a node of a cluster";
+
+/// Whether this error reply to a client of a single server shows that the server is a node of a cluster.
+/// @param protocol  of the connection
+[[nodiscard]] bool shows_cluster(const command_facts& command, std::string_view reply, int protocol);
+
+/// For a call that was not sent, of a client that has found its cluster by itself, and has never reached the node of
+/// that call. If the error is about reaching a node, this adds how to use only the server in the URL.
+[[nodiscard]] error with_way_to_seed(const error& why);
 
 /// The error of a call whose deadline passes before the verdict. @param problem  the last error; may be empty
 [[nodiscard]] error no_answer_of_seed(const endpoint& seed, const std::string& problem);

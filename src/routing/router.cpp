@@ -117,6 +117,20 @@ void router::enlist(std::uint16_t shard) {
     nodes_[heads_[shard]].has_merged = false;
 }
 
+void router::forget_topology() noexcept {
+    for (member& n : nodes_) {
+        n.role = role::none;
+        n.shard = no_shard;
+        n.successor = no_node;
+    }
+    heads_.clear();
+    shards_.clear();
+    shard_of_.fill(no_shard);
+    moved_at_.fill(0);
+    default_ = named_replica_ = with_listeners_ = no_node;
+    is_ready_ = false;
+}
+
 bool router::adopt(const shard_map& map, std::uint32_t asked, node_id by) {
     // On a copy: if there is no memory for the whole change, nothing changes.
     const auto changed = std::make_unique<router>(*this);
@@ -216,6 +230,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
     identity_ = topology::cluster_identity{map};
     id_expiry_.note_size(map);
+    is_ready_ = true;
     ++adoptions_;
     told_by_ = by;
     return confirmed;

@@ -38,8 +38,9 @@ class router {
 
     explicit router(std::uint64_t seed, remap how = {});
 
-    /// From now on, no address is translated.
-    void stop_remapping() noexcept { remap_ = nullptr; }
+    void set_remap(remap how) noexcept { remap_ = std::move(how); }
+    /// The only server has turned out to be a node of a cluster, whose topology is not known yet.
+    void forget_topology() noexcept;
 
     /// The ID of the node that the client reaches at this endpoint. New endpoints get a new ID.
     node_id intern(const endpoint& at);
@@ -158,6 +159,7 @@ class router {
     /// The node for a command that changes the node which runs it, if no target names one: the default node if the user
     /// has chosen it, or the only node. `no_node`: it could mean several.
     [[nodiscard]] node_id implied_node() noexcept;
+    [[nodiscard]] bool is_chosen(node_id node) const noexcept { return node == chosen_; }
     /// The node has failed. If it is the default node, another primary replaces it, if there is one.
     void replace_default_node(node_id failed) noexcept;
 
@@ -177,8 +179,8 @@ class router {
     [[nodiscard]] bool has_failed(node_id node) const noexcept { return nodes_[node].has_failed; }
     void set_failed(node_id node, bool has_failed) noexcept { nodes_[node].has_failed = has_failed; }
 
-    /// True once a topology has been adopted.
-    [[nodiscard]] bool ready() const noexcept { return adoptions_ != 0; }
+    /// Whether there is a topology.
+    [[nodiscard]] bool ready() const noexcept { return is_ready_; }
     /// How many topologies have been adopted. Changes by moved() and similar functions do not count.
     [[nodiscard]] std::uint64_t adoptions() const noexcept { return adoptions_; }
     /// The node that has reported the last of them; `no_node`: none.
@@ -280,6 +282,7 @@ class router {
     node_id chosen_ = no_node;  // the last argument of set_default_node()
     node_id named_replica_ = no_node;
     node_id with_listeners_ = no_node;
+    bool is_ready_ = false;
     std::uint64_t adoptions_ = 0;
     std::uint64_t terms_ = 0;  // see node_reads::term
     node_id told_by_ = no_node;

@@ -207,8 +207,7 @@ void log_observer::happened(const client_event& what) {
     }
     if (what.why != nullptr) {
         const auto kind = telemetry::kind_of(*what.why);
-        const bool names_command =
-            what.name == "once_unsupported" || what.name == "nodes_left_out" || what.name == "node_not_chosen";
+        const bool names_command = what.name == "once_unsupported" || what.name == "nodes_left_out";
         alike.append(" ").append(names_command ? what.why->text() : kind);
         fields.push_back({"kind", kind});
         // A refusal is the reply to a command of the user, and a script can put any data into it.

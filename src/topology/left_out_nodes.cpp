@@ -17,14 +17,19 @@ void left_out_nodes::follow(const shard_map& before, const shard_map& now) {
     update(primaries, before.primaries());
 }
 
-std::string left_out_nodes::warning_for(std::string_view command, bool only_replicas) const {
+std::vector<endpoint> left_out_nodes::missed() const {
+    std::vector<endpoint> all = replicas;
+    all.append_range(primaries);
+    if (unnamed != 0) all.emplace_back();
+    return all;
+}
+
+std::string left_out_nodes::warning_for(std::string_view command) const {
     std::string list;
-    const auto add = [&list](const std::string& one) { list += (list.empty() ? "" : ", ") + one; };
-    for (const endpoint& node : replicas) add(node.text());
-    if (!only_replicas) {
-        for (const endpoint& node : primaries) add(node.text());
+    for (const endpoint& node : missed()) {
+        if (!list.empty()) list += ", ";
+        list += node.host.empty() ? std::to_string(unnamed) + " of those in CLUSTER NODES" : node.text();
     }
-    if (unnamed != 0) add(std::to_string(unnamed) + " of those in CLUSTER NODES");
     if (list.empty()) return list;
     return std::string{command} + " is not sent to nodes that have failed or are not in service (" + list +
            "): if they need it, repeat it when they are in the topology";

@@ -28,8 +28,15 @@ struct left_out_nodes {
 
     /// For a new topology that comes without a list of all nodes.
     void follow(const shard_map& before, const shard_map& now);
-    /// Empty if the command misses no node.
-    [[nodiscard]] std::string warning_for(std::string_view command, bool only_replicas) const;
+    /// `replicas` and `primaries`. An empty address stands for all that are `unnamed`.
+    [[nodiscard]] std::vector<endpoint> missed() const;
+    /// For a command that succeeds without them. Empty if there are none.
+    [[nodiscard]] std::string warning_for(std::string_view command) const;
+
+    // Why a command that must reach them was not sent.
+    static constexpr const char* not_in_service = "the node has failed or is not in service";
+    static constexpr const char* without_names =
+        "the cluster has nodes that are not in service, and the user may not ask for them with CLUSTER NODES";
 };
 
 }  // namespace valkeyxx::topology

@@ -289,8 +289,8 @@ struct cluster_meet_options {
 /// Source: https://valkey.io/commands/cluster-meet
 [[nodiscard]] command<void> cluster_meet(std::string_view ip, std::uint16_t port, cluster_meet_options options = {});
 
-/// Removes another node from the node's view, for at least a minute. Errors: ERR if it is unknown, the node itself, or
-/// its primary.
+/// Removes another node from the cluster, for at least a minute. Before Redis 7.2, each node needs the command, so it
+/// needs a target. Errors: ERR if the node that runs it does not know that node, is that node, or is its replica.
 /// Source: https://valkey.io/commands/cluster-forget
 [[nodiscard]] command<void> cluster_forget(std::string_view node_id);
 

@@ -174,7 +174,7 @@ struct copy_options {
                                              encoded_command::keys::none};
 }
 
-/// Returns a random key of one node, by default of the default node; nullopt if the node has no keys.
+/// Returns a random key; nullopt if there is none. In a cluster, each shard that has keys is equally likely.
 /// Source: https://valkey.io/commands/randomkey
 [[nodiscard]] command<std::optional<std::string>> randomkey();
 

@@ -32,21 +32,21 @@ namespace valkeyxx::commands {
                                  encoded_command::keys::first};
 }
 
-/// Returns the channels that match a glob pattern and have subscribers at the node.
+/// Returns the channels that match a glob pattern and have subscribers, in a cluster at any node.
 /// Source: https://valkey.io/commands/pubsub-channels
 [[nodiscard]] inline command<std::vector<std::string>> pubsub_channels(std::string_view pattern = "*") {
     return command<std::vector<std::string>>{std::in_place, command_id::pubsub_channels, std::array{pattern},
                                              encoded_command::keys::none};
 }
 
-/// Returns the number of patterns that have subscribers at the node.
+/// Returns the number of patterns that have subscribers. In a cluster, a pattern counts once for each node that has it.
 /// Source: https://valkey.io/commands/pubsub-numpat
 [[nodiscard]] inline command<std::int64_t> pubsub_numpat() {
     return command<std::int64_t>{std::in_place, command_id::pubsub_numpat, std::span<const std::string_view>{},
                                  encoded_command::keys::none};
 }
 
-/// Returns the number of subscribers of each channel at the node, without subscribers of patterns.
+/// Returns the number of subscribers of each channel, without subscribers of patterns; in a cluster at all nodes.
 /// Source: https://valkey.io/commands/pubsub-numsub
 [[nodiscard]] inline command<std::vector<std::pair<std::string, std::int64_t>>> pubsub_numsub(const strings& channels) {
     return command<std::vector<std::pair<std::string, std::int64_t>>>{std::in_place, command_id::pubsub_numsub,
@@ -65,7 +65,7 @@ template <std::convertible_to<std::string_view>... More>
                                              encoded_command::keys::none};
 }
 
-/// As pubsub_numsub, for shard channels. Each is counted at the primary of its slot.
+/// As pubsub_numsub, for shard channels. Each is counted at the nodes of its shard.
 /// Source: https://valkey.io/commands/pubsub-shardnumsub
 [[nodiscard]] inline command<std::vector<std::pair<std::string, std::int64_t>>> pubsub_shardnumsub(
     const strings& channels) {

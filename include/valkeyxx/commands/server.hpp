@@ -1,8 +1,9 @@
 // Commands of the group "server". acl.hpp has those for users.
 //
-// Most of them run on one node: the default node, or the node of a target such as on(node). Those for all nodes or
-// shards (CONFIG SET, FLUSHALL, SLOWLOG GET ...) run on all of them in a cluster. With Sentinel or a single server,
-// they run only on the primary; on_all_nodes() adds its replicas.
+// In a cluster, those that report (INFO, CONFIG GET ...) run on the default node, or on the node of a target such as
+// on(node). Those that act on one node (BGSAVE, SHUTDOWN ...) need a target. Those for all nodes or shards (CONFIG SET,
+// FLUSHALL, SLOWLOG GET ...) run on all of them. With Sentinel or a single server, they run only on the primary;
+// on_all_nodes() adds its replicas.
 #pragma once
 
 #include <array>

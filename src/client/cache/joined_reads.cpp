@@ -167,6 +167,10 @@ void joined_reads::resume() noexcept {
     }
 }
 
+void joined_reads::send_all() noexcept {
+    while (!empty()) dissolve(groups_.begin(), [this](request& r) { send(r); });
+}
+
 void joined_reads::close(const error& why) noexcept {
     while (!empty()) dissolve(groups_.begin(), [&](request& r) { engine_.fail(r, why, executed::no); });
 }

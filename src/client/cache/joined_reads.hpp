@@ -36,6 +36,8 @@ class joined_reads final : private request_holder {
     [[nodiscard]] bool can_resume() const noexcept;
     /// Answers them from the cache, or sends them. Must not be called while a reply is handled.
     void resume() noexcept;
+    /// No read waits for another one any more.
+    void send_all() noexcept;
     void close(const error& why) noexcept;
 
   private:

@@ -474,6 +474,7 @@ void connection::refused(const error& why) {
 void connection::became_ready() {
     assert(state_ == state::dialling);
     has_ignored_refusal_ = false;
+    if (handshake_.finds_cluster() && context_.node_listener().met_cluster(*this)) return;
     state_ = state::ready;
     timer_queue::remove(*this);
     record_.begin();

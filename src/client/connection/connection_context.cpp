@@ -5,6 +5,7 @@
 
 #include "client/connection/wrapped_command.hpp"
 #include "io/seed.hpp"
+#include "routing/nodes/shard_reserve.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -36,26 +37,33 @@ connection_context::connection_context(io::context& loop, config settings, detai
       drive_{how},
       is_synchronous_{how == drive::by_waiters},
       connect_commands_{protocol::encode_connect_commands(config_.on_connect)},
-      router_{seed != 0 ? seed : io::fresh_seed(this),
-              // Without discovery, all addresses are from the user.
-              servers == detail::layout::one_server || servers == detail::layout::sentinels ? nullptr
-                                                                                            : config_.address_remap},
-      admission_{config_.max_in_flight, config_.max_bytes_in_flight, keeps_room_for_shards()} {
+      router_{seed != 0 ? seed : io::fresh_seed(this)},
+      admission_{config_.max_in_flight, config_.max_bytes_in_flight} {
+    follow_layout(config_.address_remap);
     admission_.set_paused(is_undecided());
     if (config_.tls.enabled) start_tls(tls_, config_.tls);
     if (config_.sentinel_tls && config_.sentinel_tls->enabled) start_tls(sentinel_tls_, *config_.sentinel_tls);
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);
 }
 
-void connection_context::set_layout(detail::layout servers, const config& limits) {
-    if (cache_) cache_->set_layout(config_, servers);  // first, since it may throw
+void connection_context::set_layout(detail::layout servers) {
+    // First what may throw.
+    routing::router::remap remap = config_.address_remap;
+    if (cache_) cache_->set_layout(config_, servers);
     servers_ = servers;
     connects_for_layout_ = stats_.connects;
     for (node_tally& of_seed : tallies_) of_seed.most = of_seed.open;  // its next connection replaces none
-    config_.max_in_flight_per_shard = limits.max_in_flight_per_shard;
-    config_.max_bytes_in_flight_per_shard = limits.max_bytes_in_flight_per_shard;
+    follow_layout(std::move(remap));
+}
+
+void connection_context::follow_layout(routing::router::remap remap) noexcept {
+    config_.max_in_flight_per_shard = routing::limit_of_shard(given_per_shard_, config_.max_in_flight, one_shard());
+    config_.max_bytes_in_flight_per_shard =
+        routing::limit_of_shard(given_bytes_per_shard_, config_.max_bytes_in_flight, one_shard());
     if (keeps_room_for_shards()) admission_.reserve_for_shards();
-    if (one_shard()) router_.stop_remapping();
+    // Without discovery, all addresses are from the user.
+    const bool discovers = servers_ != detail::layout::one_server && servers_ != detail::layout::sentinels;
+    router_.set_remap(discovers ? std::move(remap) : nullptr);
 }
 
 stats connection_context::counted() const noexcept {

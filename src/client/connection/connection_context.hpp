@@ -30,6 +30,7 @@
 #include "protocol/greeting_memory.hpp"
 #include "protocol/peer_evidence.hpp"
 #include "protocol/run_id_memory.hpp"
+#include "routing/fanout/reach_rules.hpp"
 #include "routing/question_memory.hpp"
 #include "routing/replication/offset_memory.hpp"
 #include "routing/router.hpp"
@@ -120,10 +121,22 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] bool is_undecided() const noexcept { return servers_ == detail::layout::undecided; }
     /// Whether the client has made exactly one connection, apart from those that asked for the layout.
     [[nodiscard]] bool has_first_connection() const noexcept { return stats_.connects == connects_for_layout_ + 1; }
+    /// Whether a connection to the node has ever been ready.
+    [[nodiscard]] bool has_connected_to(routing::node_id node) const noexcept {
+        return node < tallies_.size() && tallies_[node].most != 0;
+    }
     /// Whether there is one primary, which gets all commands except reads from replicas.
     [[nodiscard]] bool one_shard() const noexcept { return servers_ != detail::layout::cluster; }
+    /// Whether it is the client of a single server, which works on a whole cluster once it meets a node of one.
+    [[nodiscard]] bool may_become_cluster() const noexcept {
+        return servers_ == detail::layout::one_server && !config_.never_cluster;
+    }
     /// Whether sentinels name the primary.
     [[nodiscard]] bool uses_sentinel() const noexcept { return servers_ == detail::layout::service; }
+    [[nodiscard]] routing::other_nodes other_nodes() const noexcept {
+        using enum routing::other_nodes;
+        return !one_shard() ? of_cluster : uses_sentinel() || !config_.replicas.empty() ? replicas : none;
+    }
     [[nodiscard]] bool closed() const noexcept { return closed_; }
     /// Whether the client belongs to the parent process, and this is a forked child. Does not require the lock.
     [[nodiscard]] bool inherited() const noexcept { return inherited_; }
@@ -277,8 +290,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// The same in a forked child. The observer and the cache belong to the parent, and nothing is ever destroyed.
     void inherit() noexcept;
 
-    /// Ends layout::undecided. No command has started yet. @param limits  has the limits for each shard
-    void set_layout(detail::layout servers, const config& limits);
+    /// See engine::decide_layout().
+    void set_layout(detail::layout servers);
 
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
@@ -289,6 +302,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     virtual void tell_end(request& r, const error* why) noexcept = 0;
 
   private:
+    // Sets what depends on the layout.
+    void follow_layout(routing::router::remap remap) noexcept;
     // A user who allows one shard the whole limit wants no room kept for others.
     [[nodiscard]] bool keeps_room_for_shards() const noexcept {
         return !one_shard() && config_.max_in_flight_per_shard < config_.max_in_flight;
@@ -299,6 +314,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     exception_count thrown_ =
         std::make_shared<exception_count::element_type>(0);  // by functions of the user in `config_`
     config config_;
+    std::size_t given_per_shard_ = config_.max_in_flight_per_shard;
+    std::size_t given_bytes_per_shard_ = config_.max_bytes_in_flight_per_shard;
     detail::layout servers_;
     drive drive_;
     const bool is_synchronous_;

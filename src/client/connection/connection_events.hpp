@@ -106,6 +106,8 @@ class node_events {
     virtual void found_dead(const connection& c) = 0;
     /// The connection is ready, and the server has reported that it is a replica.
     virtual void at_replica(const connection& c) noexcept = 0;
+    /// See topology_updater::met_cluster().
+    [[nodiscard]] virtual bool met_cluster(connection& c) = 0;
     /// The server belongs to this cluster, which is not the client's. The connection is about to be closed.
     virtual void met_other_cluster(const connection& c, const topology::cluster_identity& its) = 0;
     /// The connection carries plain requests that publish.

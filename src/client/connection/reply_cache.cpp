@@ -64,7 +64,11 @@ bool reply_cache::join_shared(const config& settings, detail::layout servers) {
 void reply_cache::set_layout(const config& settings, detail::layout servers) {
     exclude_readers();
     slots_move_ = servers == detail::layout::cluster;
-    if (!keep_ || !join_shared(settings, servers)) use_own(keep_ ? keep_->replies_->limits : settings.cache);
+    if (shared_ != nullptr) {  // The other clients have the same seed, and will find the same cluster.
+        beside_readers([](auto& c) { c.let_slots_move(); });
+    } else if (!keep_ || !join_shared(settings, servers)) {
+        use_own(keep_ ? keep_->replies_->limits : settings.cache);
+    }
 }
 
 reply_cache::~reply_cache() {

@@ -65,8 +65,8 @@ class reply_cache {
     reply_cache& operator=(const reply_cache&) = delete;
     ~reply_cache();
 
-    /// Ends layout::undecided, in which the cache is empty and not shared. It stays the client's own if the shared
-    /// cache belongs to other servers.
+    /// In layout::undecided, the cache is not shared. It stays the client's own if the shared cache belongs to other
+    /// servers.
     void set_layout(const config& settings, detail::layout servers);
 
     [[nodiscard]] bool is_shared() const noexcept { return shared_ != nullptr; }

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "command_core/table.hpp"
-#include "features/settings/setting_warnings.hpp"
+#include "protocol/handshake.hpp"
 #include "routing/procedure.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/repeat_rule.hpp"
@@ -202,9 +202,12 @@ void reporter::topology_changed(std::shared_ptr<const shard_map> now) {
 void reporter::attach(const monitor& client) noexcept try {
     attached_ = true;
     tell(&observer::attached, client);
-    for (const auto& [event, text] : features::warnings_about(settings_)) warn(event, errc::invalid_argument, text);
+    if (protocol::accepted_client_name(settings_.client_name) == settings_.client_name) return;
+    warn("client_name_changed", errc::invalid_argument,
+         "config::client_name has characters that servers refuse, which are sent as '_': use printable ASCII "
+         "characters without blanks");
 } catch (const std::bad_alloc&) {
-    // The client works without the warnings.
+    // The client works without the warning.
 }
 
 bool reporter::is_first(once what) const noexcept {

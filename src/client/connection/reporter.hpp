@@ -48,7 +48,7 @@ class reporter {
     void attach(const monitor& client) noexcept;
 
     /// Warnings that a client gives only once.
-    enum class once : std::uint8_t { no_cache, no_cluster, no_offsets };
+    enum class once : std::uint8_t { no_cache, no_offsets };
     /// True for the first caller, if there is an observer.
     [[nodiscard]] bool is_first(once what) const noexcept;
     void warn(std::string_view event, errc kind, std::string_view text, const endpoint* node = nullptr) const noexcept;

@@ -28,6 +28,12 @@ class shard_limit {
         return commands < most_commands_ && (commands == 0 || bytes_ + elsewhere + size <= most_bytes_);
     }
 
+    void set(std::size_t most_commands, std::size_t most_bytes) noexcept {
+        most_commands_ = most_commands;
+        most_bytes_ = most_bytes;
+        restrict(restricted_);
+    }
+
     void enter(std::size_t bytes) noexcept { bytes_ += bytes; }
     void leave(std::size_t bytes) noexcept { bytes_ -= bytes; }
     void leave_all() noexcept { bytes_ = 0; }

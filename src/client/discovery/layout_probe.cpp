@@ -6,7 +6,6 @@
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "config/checked.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -88,11 +87,9 @@ void layout_probe::decide() {
     leave_server(engine_, question_.node(), error{errc::client_closed, "its question is answered"},
                  [](const connection& c) { return c.is_for_probes(); });
     // A proxy that has closed the connection at the question is not down.
-    engine_.dialling_of(question_.node()) = {};
-    engine_.router().set_health(question_.node(), routing::health::well);
-    engine_.health().review(question_.node());
-    const detail::server_kind& servers = verdict_ == verdict::cluster ? whole_cluster : one_server;
-    engine_.decide_layout(servers, detail::checked(engine_.settings(), servers.layout));
+    engine_.health().forget_failures(question_.node());
+    engine_.decide_layout(verdict_ == verdict::cluster ? whole_cluster : one_server);
+    engine_.go_on_in_layout();
 }
 
 }  // namespace valkeyxx::clients

@@ -28,7 +28,7 @@ constinit const detail::server_kind whole_cluster{layout::cluster, make<cluster_
 detail::server_kind kind_for(const config& settings) noexcept {
     if (settings.cluster) return whole_cluster;
     if (!settings.service.empty()) return watched_service;
-    if (!settings.may_be_cluster || settings.seeds.empty()) return one_server;
+    if (!settings.may_be_cluster || settings.never_cluster || settings.seeds.empty()) return one_server;
     // Some settings fit only one of the two.
     if (!settings.replicas.empty() || settings.seeds.front().is_unix_socket()) return one_server;
     if (settings.seeds.size() > 1 || settings.reads != read_from::primary) return whole_cluster;

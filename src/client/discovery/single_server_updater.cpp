@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "client/discovery/become_cluster.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "protocol/run_id_memory.hpp"
@@ -73,6 +74,17 @@ void single_server_updater::stop() noexcept {
     timer_queue::remove(*this);
 }
 
+bool single_server_updater::is_over() const noexcept {
+    return engine_.closed() || !engine_.one_shard();
+}
+
+// Only the server in the URL counts, and not one that it has named, or that the client reads from.
+bool single_server_updater::met_cluster(connection& on) {
+    if (is_over() || engine_.router().address_of(on.node()) != engine_.topology().first_seed()) return false;
+    become_cluster(engine_, on);
+    return true;
+}
+
 void single_server_updater::began_at_replica(const connection& c) noexcept {
     is_at_named_replica_ = true;
     named_replica_redirects_ = c.role().takes_redirects();
@@ -105,8 +117,7 @@ routing::successor single_server_updater::refused(connection& on, const routing:
     const bool keeps_refusing = engine_.router().status(on.node()).has_refused_for_long(now);
     if (!redirects && on.exclusive() && (!keeps_refusing || topology::has_expired(on.ready_at(), now))) on.renew();
     // The question whether the server redirects needs the shared connection, which confirmed writes do not open.
-    if (script_key_ && !redirects && on.exclusive() && !engine_.closed())
-        engine_.nodes().connection_to(primary()).open();
+    if (script_key_ && !redirects && on.exclusive() && !is_over()) engine_.nodes().connection_to(primary()).open();
     const bool has_failed = search_.has_failed(named, now);
     has_waiting_calls_ = has_waiting_calls_ || !has_failed;
     doubt({.what = redirects ? sign::redirect : sign::read_only, .run_id = server_of(on), .named = named});
@@ -131,7 +142,7 @@ void single_server_updater::unreachable(routing::node_id node) {
 
 void single_server_updater::disconnected(routing::node_id node) {
     routing::router& router = engine_.router();
-    if (engine_.closed()) return;
+    if (is_over()) return;
     staying_.disconnected(node);
     if (!search_.is_learned(router.address_of(node))) return;
     if (node == primary()) return doubt({.what = sign::lost, .run_id = server_at(engine_, node)});
@@ -174,7 +185,7 @@ void single_server_updater::relies_on(routing::node_id node, topology::reliance 
 
 // The question precedes the user's command on the shared connection, so a synchronous call reads its answer, too.
 void single_server_updater::check(routing::node_id node, topology::reliance how) {
-    if (engine_.closed() || (check_ && !check_->idle())) return;
+    if (is_over() || (check_ && !check_->idle())) return;
     const connection& shared = engine_.nodes().connection_to(node);
     const bool has_hello = shared.ready() && shared.protocol() == 3;
     check_.emplace(engine_, node, routing::query_of(has_hello ? routing::question::hello : routing::question::role),
@@ -196,7 +207,7 @@ void single_server_updater::checked(topology::reliance how, const result<reply_v
 // --- the search ---
 
 void single_server_updater::doubt(search::evidence found) {
-    if (engine_.closed()) return;
+    if (is_over()) return;
     const auto now = io::clock::now();
     ask(search_.doubt(std::move(found), now));
     if (now >= search_.due()) begin_search();
@@ -247,7 +258,7 @@ bool single_server_updater::is_stuck() const noexcept {
 }
 
 void single_server_updater::answered(question& q, const result<reply_view>& answer) {
-    if (engine_.closed()) return;
+    if (is_over()) return;
     const auto now = io::clock::now();
     engine_.timers().add(*this, now);  // The rest follows when no connection is on the stack.
     if (!q.is_wanted) return;
@@ -306,7 +317,7 @@ void single_server_updater::end_search(io::time_point now) {
 
 // Questions of earlier searches are left to end by themselves.
 void single_server_updater::drop_questions() {
-    for (auto q = questions_.begin(); q != questions_.end() && !engine_.closed();) {
+    for (auto q = questions_.begin(); q != questions_.end() && !is_over();) {
         const bool is_done = !q->is_wanted && (!q->query || q->query->idle());
         connection* const own = is_done && q->query && q->at != search::present_server
                                     ? engine_.nodes().shared_connection(q->query->node())
@@ -345,7 +356,7 @@ void single_server_updater::change_to(const question& successor, const search::o
     for_next_message_.reset();
     problem_.clear();
     for (const auto& c : old_ones) {
-        if (c->reading() || engine_.closed()) continue;
+        if (c->reading() || is_over()) continue;
         if (c->ready() && protocol::are_different_servers(server_of(*c), newest_run_id_)) c->supersede();
         c->give_back(why);
     }
@@ -374,7 +385,7 @@ void single_server_updater::hold(io::clock::duration limit) {
 }
 
 void single_server_updater::schedule() {
-    if (engine_.closed()) return;
+    if (is_over()) return;
     const auto next = search_.is_over() ? io::clock::now() : std::min(search_.due(), held_until_);
     if (next != no_time && (!scheduled() || next < due())) engine_.timers().add(*this, next);
 }
@@ -394,13 +405,13 @@ void single_server_updater::on_due(io::time_point now) {
     if (is_changing_) engine_.topology().changed();
     is_changing_ = false;
     drop_questions();
-    if (engine_.closed()) return;
+    if (is_over()) return;
     if (now >= held_until_) {
         held_until_ = no_time;
         engine_.nodes().end_hold();
     }
     if (has_ended && std::exchange(has_waiting_calls_, false)) engine_.order().release_all();
-    if (!engine_.closed() && now >= search_.due()) begin_search();
+    if (!is_over() && now >= search_.due()) begin_search();
     schedule();
 }
 

@@ -41,6 +41,7 @@ class single_server_updater final : public topology_updater, private timed {
     void unreachable(routing::node_id node) override;
     void disconnected(routing::node_id node) override;
     void connected(const connection& c) override;
+    [[nodiscard]] bool met_cluster(connection& on) override;
     void began_at_replica(const connection& c) noexcept override;
     void relies_on(routing::node_id node, topology::reliance how) override;
     void listens_at_replica(const connection& link) override;
@@ -54,6 +55,8 @@ class single_server_updater final : public topology_updater, private timed {
         std::optional<internal_query> query;
     };
 
+    // The client is closed, or has another updater now.
+    [[nodiscard]] bool is_over() const noexcept;
     [[nodiscard]] routing::node_id primary() const noexcept;
     [[nodiscard]] search::address address_of(const endpoint& told, routing::node_id by);
     [[nodiscard]] io::clock::duration patience() const noexcept;

@@ -8,6 +8,7 @@
 #include "base/refused_login.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/nodes/all_connections.hpp"
+#include "routing/layout_rule.hpp"
 #include "routing/reads/primary_rule.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 
@@ -131,12 +132,19 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
     try {
         const bool sent = r.route.attempt.at() != routing::no_node;
         const bool is_unsent_call = r.is_from_user() && ran == executed::no;
-        const error named = is_unsent_call ? base::naming_refused_login(why, obstacle_of(router(), r, why)) : why;
+        error named = is_unsent_call ? base::naming_refused_login(why, obstacle_of(router(), r, why)) : why;
+        if (is_unsent_call && has_become_cluster_ && !has_reached_node_of(r)) named = routing::with_way_to_seed(named);
         return named.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
                           r.route.attempt.sends(), ran);
     } catch (const std::bad_alloc&) {
         return error{{.code = why.which(), .executed = ran, .unconfirmed = why.may_have_run()}};
     }
+}
+
+bool engine::has_reached_node_of(const request& r) const noexcept {
+    const routing::attempt& tried = r.route.attempt;
+    const routing::node_id node = tried.has_slot() ? router().primary(tried.slot()) : tried.at();
+    return router().ready() && (node == routing::no_node || has_connected_to(node));
 }
 
 error engine::end_reason() const noexcept {
@@ -198,15 +206,22 @@ void engine::introduce() {
     if (report().needs_monitor()) report().attach(monitor{weak_});
 }
 
-void engine::decide_layout(const detail::server_kind& servers, const config& limits) {
+void engine::decide_layout(const detail::server_kind& servers) {
     // The router is not used before the layout is set, so it may have the map of the single server already.
     auto updater = servers.make_updater(*this);
     if (servers.layout == detail::layout::one_server) topology_.adopt_seeds();
-    set_layout(servers.layout, limits);
+    has_become_cluster_ = layout() == detail::layout::one_server;
+    set_layout(servers.layout);
+    if (!one_shard()) router().forget_topology();
     policy_ = retry_policy_of(settings(), servers.layout);
-    hooks::layout_decided(*this);
     topology_.replace_updater(std::move(updater));
     published_layout_ = servers.layout;
+}
+
+void engine::go_on_in_layout() noexcept {
+    hooks::layout_decided(*this);
+    order_.start_in_cluster();
+    topology_.begin();
     limits_.layout_is_decided();
 }
 

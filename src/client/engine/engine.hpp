@@ -201,9 +201,11 @@ class engine final : public connection_context {
     /// Gives the observer its monitor. Called before each new connection, not by the constructor, which may still
     /// throw.
     void introduce();
-    /// Ends layout::undecided, and starts the calls that have waited. If it throws, nothing has changed.
-    /// @param limits  has the limits for each shard
-    void decide_layout(const detail::server_kind& servers, const config& limits);
+    /// Ends layout::undecided, or turns the client of a single server into that of a cluster. If it throws, nothing has
+    /// changed. Otherwise the caller ends the connections that do not fit any more, and calls go_on_in_layout().
+    void decide_layout(const detail::server_kind& servers);
+    /// The calls that have waited go on.
+    void go_on_in_layout() noexcept;
     /// Ends every request with `client_closed` and refuses new ones.
     void close() noexcept;
     /// The error for requests to a closed client.
@@ -218,6 +220,7 @@ class engine final : public connection_context {
 
   private:
     void submit_tracked(request& r) noexcept;
+    [[nodiscard]] bool has_reached_node_of(const request& r) const noexcept;
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept;
@@ -229,6 +232,7 @@ class engine final : public connection_context {
     call_clock times_;
     routing::retry_policy policy_;
     bool tracks_all_ = false;
+    bool has_become_cluster_ = false;  // it was made for a single server
     std::int64_t uncounted_ = 0;
     request_limits limits_;
     request_preparer preparer_{*this};

@@ -71,7 +71,7 @@ void topology_changed(engine& e) noexcept;
 // --- the client ---
 
 [[nodiscard]] std::shared_ptr<feature_set> make_features(engine& e);
-/// The client has left layout::undecided. No request has started.
+/// See engine::go_on_in_layout().
 void layout_decided(engine& e) noexcept;
 /// The client is closed, and its shared connections have ended. Features fail the requests that they hold.
 void close(engine& e, const error& why) noexcept;

@@ -7,19 +7,13 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "routing/fanout/joined_error.hpp"
+#include "routing/fanout/reach_rules.hpp"
 #include "topology/age.hpp"
 
 #include <valkeyxx/topology_refresh.hpp>
 
 namespace valkeyxx::clients {
-
-void report_left_out(engine& e, const command_facts& command, routing::node_id replica, const error& why) noexcept try {
-    if (!e.report().active()) return;
-    e.report().warn("nodes_left_out", errc::unknown_node,
-                    routing::left_out_warning(command.info->name, e.router().at(replica), why));
-} catch (const std::bad_alloc&) {
-    // Only the warning is lost.
-}
 
 copied_command::copied_command(engine& e, request& whole) noexcept
     : engine_{e},
@@ -51,13 +45,15 @@ void copied_command::failed(child_request& part, error why) noexcept {
         engine_.end_substitute(whole_, &why);
         return whole_.on_error(std::move(why));
     }
-    try {
-        engine_.report().warn("nodes_left_out", errc::unknown_node,
-                              whole_.name() + " may have left out new replicas, since the sentinels have not answered");
-    } catch (const std::bad_alloc&) {
-        // Only the warning is lost.
-    }
+    missed({}, base::brief_error(errc::unknown_node, "the sentinels have not said which replicas there are"));
     one_done();
+}
+
+void copied_command::missed(const endpoint& replica, const error& why) noexcept try {
+    missed_.push_back(routing::without_server_text(why).with(whole_.name(), replica.host.empty() ? "" : replica.text(),
+                                                             0, why.executed()));
+} catch (const std::bad_alloc&) {
+    no_memory_ = true;
 }
 
 // A client that has been idle does not know the replicas that were added meanwhile.
@@ -104,20 +100,26 @@ void copied_command::give_up(giving_up why) noexcept {
 void copied_command::one_done() noexcept {
     if (!open_.one_done()) return;
     try {
-        warn_of_missing();
+        if (auto why = outcome()) return failed(at_primary_, *std::move(why));
     } catch (const std::bad_alloc&) {
-        // Only the warning is lost.
+        no_memory_ = true;
     }
     if (no_memory_) return failed(at_primary_, base::no_memory(executed::unknown));
     engine_.end_substitute(whole_, nullptr);
     whole_.on_reply(*reply_);
 }
 
-// Of replicas that the sentinels consider down.
-void copied_command::warn_of_missing() const {
-    if (!engine_.report().active()) return;
-    const std::string text = engine_.updater().left_out().warning_for(whole_.facts().info->name, true);
-    if (!text.empty()) engine_.report().warn("nodes_left_out", errc::unknown_node, text);
+std::optional<error> copied_command::outcome() {
+    const error is_down{errc::unknown_node, topology::left_out_nodes::not_in_service};
+    for (const endpoint& replica : engine_.updater().left_out().replicas) {
+        const auto is_for_it = [&](const copy& each) { return engine_.router().at(each.replica()) == replica; };
+        if (std::ranges::none_of(copies_, is_for_it)) missed(replica, is_down);
+    }
+    if (missed_.empty()) return std::nullopt;
+    const error why = routing::missed_replicas(missed_);
+    if (routing::must_reach_all(*whole_.facts().info)) return why;
+    engine_.report().warn("nodes_left_out", errc::unknown_node, whole_.name() + ": " + why.text());
+    return std::nullopt;
 }
 
 copied_command::copy::copy(copied_command& of, routing::node_id replica) noexcept
@@ -140,7 +142,7 @@ void copied_command::copy::give_up(giving_up why) noexcept {
 }
 
 void copied_command::copy::failed(child_request& /*sent*/, error why) noexcept {
-    report_left_out(of_.engine_, of_.whole_.facts(), replica_, why);
+    of_.missed(of_.engine_.router().at(replica_), why);
     of_.one_done();
 }
 

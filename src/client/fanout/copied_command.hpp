@@ -1,10 +1,11 @@
 // A command that changes scripts or users outside a cluster, which replicas do not get from their primary. It runs at
-// the primary, whose reply is the result. If it has succeeded there, each verified replica gets a copy. A replica that
-// is left out is only logged.
+// the primary, whose reply is the result. If it has succeeded there, each verified replica gets a copy. If a replica
+// is left out, a change of users fails: see routing::must_reach_all().
 #pragma once
 
 #include <list>
 #include <optional>
+#include <vector>
 
 #include "client/engine/requests/child_request.hpp"
 #include "client/fanout/open_parts.hpp"
@@ -50,7 +51,10 @@ class copied_command final : public substitute, private child_request::parent {
     void make_copies();
     void submit_beside(child_request& part, routing::node_id replica) noexcept;
     void one_done() noexcept;
-    void warn_of_missing() const;
+    // @param replica  empty: it is not known
+    void missed(const endpoint& replica, const error& why) noexcept;
+    // nullopt: the reply of the primary is the result.
+    [[nodiscard]] std::optional<error> outcome();
 
     engine& engine_;
     request& whole_;
@@ -60,11 +64,9 @@ class copied_command final : public substitute, private child_request::parent {
     std::optional<command<void>> refresh_command_;
     std::list<copy> copies_;
     std::optional<value> reply_;  // of the primary
+    std::vector<error> missed_;
     open_parts open_;
     bool no_memory_ = false;
 };
-
-/// Logs that a command has succeeded without this replica.
-void report_left_out(engine& e, const command_facts& command, routing::node_id replica, const error& why) noexcept;
 
 }  // namespace valkeyxx::clients

@@ -6,9 +6,9 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/fanout/copied_command.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
+#include "routing/fanout/reach_rules.hpp"
 #include "routing/option_rules.hpp"
 #include "topology/age.hpp"
 
@@ -59,21 +59,42 @@ void scatter::aim_at_all_shards() {
     }
 }
 
-void scatter::aim_at_members(bool only_replicas) {
+// For a node that works, but is not in the topology: a primary without slots, or a new replica.
+void scatter::aim_at_unlisted(routing::node_id node, bool is_replica) {
     const routing::router& router = engine_.router();
+    if (node == routing::no_node || router.serves(node)) return;
+    destinations_.push_back({.at = router.at(node),
+                             .node = node,
+                             .reading = is_replica && facts_.info->has(command_flags::readonly),
+                             .is_optional = !routing::must_reach_all(*facts_.info)});
+}
+
+void scatter::aim_at_members(bool only_replicas) {
+    routing::router& router = engine_.router();
     for (const routing::node_id node : only_replicas ? router.replicas() : router.members()) pin_to(node);
-    const topology::left_out_nodes others = engine_.updater().left_out();
-    for (const endpoint& at : others.new_replicas) {
-        const routing::node_id node = engine_.router().named(at);
-        if (node == routing::no_node || router.serves(node)) continue;
-        destinations_.push_back({.at = router.at(node),
-                                 .node = node,
-                                 .reading = facts_.info->has(command_flags::readonly),
-                                 .is_new_replica = true});
+    topology::left_out_nodes others = engine_.updater().left_out();
+    for (const endpoint& at : others.new_replicas) aim_at_unlisted(router.named(at), true);
+    if (only_replicas) {
+        others.primaries.clear();
+    } else {
+        const auto working = router.primaries_without_slots();
+        for (const routing::node_id node : working) aim_at_unlisted(node, false);
+        std::erase_if(others.primaries,
+                      [&](const endpoint& at) { return std::ranges::contains(working, router.named(at)); });
     }
-    if (!engine_.report().active()) return;
-    const std::string text = others.warning_for(facts_.info->name, only_replicas);
-    if (!text.empty()) engine_.report().warn("nodes_left_out", errc::unknown_node, text);
+    if (routing::must_reach_all(*facts_.info)) {
+        for (const endpoint& at : others.missed()) destinations_.push_back({.at = at, .is_missed = true});
+    } else if (const std::string text = others.warning_for(facts_.info->name); !text.empty()) {
+        engine_.report().warn("nodes_left_out", errc::unknown_node, text);
+    }
+}
+
+void scatter::report_left_out(routing::node_id node, const error& why) const noexcept try {
+    engine_.report().warn("nodes_left_out", errc::unknown_node,
+                          whole_.name() + " has left out " + engine_.router().at(node).text() + " (" +
+                              routing::without_server_text(why).text() + "): if that server needs it, repeat it there");
+} catch (const std::bad_alloc&) {
+    // Only the warning is lost.
 }
 
 // A replica that runs a script cannot be asked whose replica it is. So only those are left out that are known to be
@@ -84,8 +105,7 @@ void scatter::aim_at_running_scripts() {
     const routing::router& router = engine_.router();
     for (const routing::node_id replica : router.replicas()) {
         if (router.reads_of(replica).is_astray) {
-            report_left_out(engine_, facts_, replica,
-                            error{errc::unknown_node, "it did not follow the primary at its last check"});
+            report_left_out(replica, error{errc::unknown_node, "it did not follow the primary at its last check"});
             continue;
         }
         pin_to(replica);
@@ -94,7 +114,7 @@ void scatter::aim_at_running_scripts() {
     }
 }
 
-// Each of the primaries gets the whole command, and returns 0 for the channels of other shards.
+// Each node gets the whole command, and returns 0 for the channels of other shards.
 void scatter::aim_at_channels() {
     routing::router& router = engine_.router();
     std::vector<routing::node_id> heads;
@@ -105,7 +125,9 @@ void scatter::aim_at_channels() {
     std::erase(heads, routing::no_node);  // a slot without a node has no subscribers
     if (heads.empty()) heads.push_back(router.head_of(router.default_node()));
     for (const routing::node_id head : heads) {
-        if (head != routing::no_node) aim_at_shard_of(head);
+        if (head == routing::no_node) continue;
+        aim_at_shard_of(head);
+        for (const routing::node_id replica : router.replicas_of(head)) pin_to(replica);
     }
 }
 
@@ -135,11 +157,11 @@ bool scatter::tries_again(part& p, const error& why) noexcept try {
 }
 
 // Its slots are with primaries that have parts of their own. The same holds for the keys of a node without slots that
-// has become a replica. A new replica that is not ready counts as left out.
+// has become a replica. An unlisted node that is not ready counts as left out.
 bool scatter::is_needless(const destination& to, const error& why) const noexcept {
     const routing::router& router = engine_.router();
     if (to.may_run_script) return true;
-    if (to.is_new_replica) return why.server_code() == "LOADING" || why == errc::cannot_connect;
+    if (to.is_optional) return why.server_code() == "LOADING" || why == errc::cannot_connect;
     if (!is_for_all_shards_ || each_) return false;
     if (!to.follows_primary) return why.server_code() == "READONLY";
     // The node that has its keys now needs a part in its own name: a former primary may have answered without them.
@@ -291,6 +313,7 @@ std::optional<error> scatter::objection_to_nodes() const {
 }
 
 void scatter::start() {
+    is_for_one_shard_ = engine_.one_shard();
     if (how_ == routing::spread::slots || how_ == routing::spread::owners) {
         take_apart();
         start_fragments();
@@ -322,9 +345,11 @@ void scatter::aim(part& p, const destination& to) noexcept {
 
 void scatter::start_at_nodes() {
     make_parts(destinations_.size());
-    const routing::join_rule rule =
-        to_ ? routing::join_rule_at(*to_, *facts_.info) : routing::join_rule_of(*facts_.info, false);
-    gather_.emplace(how_ == routing::spread::channels ? routing::join_rule::as_asked : rule, size_);
+    gather_.emplace(how_ != routing::spread::one ? routing::join_rule_by_reach(*facts_.info)
+                                                 : routing::join_rule_at(*to_, *facts_.info),
+                    size_);
+    if (how_ == routing::spread::primaries && !each_ && size_ > 1 && routing::removes_all_keys(facts_))
+        flush_.emplace(engine_, whole_, [this] { one_done(); });
     // From here on, nothing throws.
     for (part& p : parts()) {
         p.set_command(whole_.bytes(), whole_.facts());
@@ -334,25 +359,26 @@ void scatter::start_at_nodes() {
     open_.begin(size_);
     for (part& p : parts()) {
         if (const destination& to = destinations_[p.index()]; to.node == routing::no_node) {
-            p.on_error(not_a_member(to.at));
+            p.on_error(not_a_member(to));
         } else {
             engine_.submit(p);
         }
     }
 }
 
-error scatter::not_a_member(const endpoint& node) const noexcept {
-    try {
-        return error{errc::unknown_node, "the node is not part of the cluster"}.with(whole_.name(), node.text(), 0,
-                                                                                     executed::no);
-    } catch (const std::bad_alloc&) {
-        return error{{.code = errc::unknown_node}};
-    }
+error scatter::not_a_member(const destination& to) const noexcept try {
+    const char* const text = !to.is_missed        ? "the node is not part of the cluster"
+                             : to.at.host.empty() ? topology::left_out_nodes::without_names
+                                                  : topology::left_out_nodes::not_in_service;
+    return error{errc::unknown_node, text}.with(whole_.name(), to.at.host.empty() ? "" : to.at.text(), 0, executed::no);
+} catch (const std::bad_alloc&) {
+    return error{{.code = errc::unknown_node}};
 }
 
 void scatter::give_up(giving_up why) noexcept {
     open_.hold();
     for (part& p : parts()) p.give_up(why);
+    if (flush_) flush_->give_up(why);
     one_done();
 }
 
@@ -361,11 +387,12 @@ void scatter::postpone(io::time_point deadline) noexcept {
 }
 
 bool scatter::unnoticed() const noexcept {
-    return std::ranges::all_of(parts(), is_unnoticed);
+    return !(flush_ && flush_->has_begun()) && std::ranges::all_of(parts(), is_unnoticed);
 }
 
 void scatter::replied(part& p, reply_view reply) noexcept {
     if (how_ == routing::spread::running) found_script();
+    if (flush_) flush_->flushed(p.answered_by());
     if (each_) {
         whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
     } else {
@@ -375,14 +402,14 @@ void scatter::replied(part& p, reply_view reply) noexcept {
 }
 
 void scatter::failed(part& p, error why) noexcept {
+    if (is_outdated(why) && starts_again()) return;
     const destination by_slot{};
     const destination& to = destinations_.empty() ? by_slot : destinations_[p.index()];
     if (how_ == routing::spread::running && why.server_code() == "UNKILLABLE") found_script();
     if (to.may_run_script && tries_again(p, why)) return;
     if (is_needless(to, why)) {
         ++needless_;
-        if (to.is_new_replica || (to.may_run_script && why.server_code() != "NOTBUSY"))
-            report_left_out(engine_, facts_, to.node, why);
+        if (to.is_optional || (to.may_run_script && why.server_code() != "NOTBUSY")) report_left_out(to.node, why);
         return one_done();
     }
     const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
@@ -402,8 +429,29 @@ void scatter::failed(part& p, error why) noexcept {
     one_done();
 }
 
+// The only part was for a single server, which has turned out to be a node of a cluster.
+bool scatter::is_outdated(const error& why) const noexcept {
+    return is_for_one_shard_ && !engine_.one_shard() && to_ && size_ == 1 && why == errc::connection_lost &&
+           why.executed() == executed::no && open_.count() == 1;
+}
+
+bool scatter::starts_again() noexcept try {
+    auto next = std::make_unique<scatter>(engine_, whole_, *to_, each_);
+    next->facts_ = facts_;
+    next->how_ = how_;
+    engine_.turns().retire(std::exchange(whole_.route.substitute, std::move(next)));
+    whole_.move_to(request::place::nowhere);
+    engine_.proceed(whole_, [this] { engine_.dispatcher().start_in_cluster(whole_); });
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;
+}
+
 void scatter::one_done() noexcept {
-    if (open_.one_done()) finish();
+    if (!open_.one_done()) return;
+    if (!flush_ || flush_->has_begun() || !errors_.empty()) return finish();
+    open_.begin(0);
+    flush_->begin();
 }
 
 // The error of the whole command; nullopt: the replies suffice.
@@ -411,10 +459,13 @@ std::optional<error> scatter::outcome() const {
     if (size_ == 0) {
         return error{errc::unknown_node, "there is no node to send it to"}.with(whole_.name(), {}, 0, executed::no);
     }
-    if (each_ || errors_.empty()) return std::nullopt;
+    if (each_ || errors_.empty()) return flush_ ? flush_->failure() : std::nullopt;
     const bool one_is_enough = whole_.facts().info->response == response_policy::one_succeeded;
     if (one_is_enough && errors_.size() != size_ - needless_) return std::nullopt;
-    return routing::joined_error(errors_, size_ - needless_);
+    const bool is_for_all = how_ == routing::spread::nodes || (to_ && to_->to() > target::where::some_nodes);
+    const bool has_advice = is_for_all && routing::must_reach_all(*facts_.info);
+    return routing::joined_error(errors_, size_ - needless_,
+                                 has_advice ? routing::advice_on_missed_node(!engine_.one_shard()) : "");
 }
 
 void scatter::finish() noexcept {

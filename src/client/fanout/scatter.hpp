@@ -10,6 +10,7 @@
 
 #include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/requests/child_request.hpp"
+#include "client/fanout/flush_check.hpp"
 #include "client/fanout/open_parts.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
@@ -43,7 +44,8 @@ class scatter final : public substitute, private child_request::parent {
         routing::node_id node = routing::no_node;  // `no_node`: it is not part of the cluster
         bool follows_primary = false;              // of the node's shard
         bool reading = false;                      // on the connection for reads from replicas
-        bool is_new_replica = false;               // see topology::left_out_nodes
+        bool is_optional = false;                  // it is not in the topology, and may not be ready
+        bool is_missed = false;                    // the command is for it, but is not sent
         bool may_run_script = false;               // a replica that gets SCRIPT KILL, and may fail
         io::time_point sent_at{};                  // to such a replica
     };
@@ -62,7 +64,10 @@ class scatter final : public substitute, private child_request::parent {
     [[nodiscard]] routing::node_id busy_seed() const noexcept;
     void aim_at_shard_of(routing::node_id primary);
     void aim_at_all_shards();
+    void aim_at_unlisted(routing::node_id node, bool is_replica);
     void aim_at_members(bool only_replicas);
+    // Logs that the command goes on without this node.
+    void report_left_out(routing::node_id node, const error& why) const noexcept;
     void aim_at_running_scripts();
     void aim_at_channels();
     void found_script() noexcept;
@@ -76,7 +81,10 @@ class scatter final : public substitute, private child_request::parent {
     void replied(part& p, reply_view reply) noexcept override;
     void failed(part& p, error why) noexcept override;
     [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
-    [[nodiscard]] error not_a_member(const endpoint& node) const noexcept;
+    [[nodiscard]] error not_a_member(const destination& to) const noexcept;
+    [[nodiscard]] bool is_outdated(const error& why) const noexcept;
+    // Leaves the command to a new scatter. False: there is no memory for that.
+    [[nodiscard]] bool starts_again() noexcept;
     void one_done() noexcept;
     [[nodiscard]] std::optional<error> outcome() const;
     void finish() noexcept;
@@ -98,6 +106,7 @@ class scatter final : public substitute, private child_request::parent {
     std::optional<target> to_;
     bool each_ = false;
     bool is_for_all_shards_ = false;
+    bool is_for_one_shard_ = false;  // as the layout was at the start
     io::time_point called_ = io::clock::now();
     std::optional<call_leases> leases_;  // for parts that do not use the shared connections
     // One of these two has an element for each part.
@@ -109,6 +118,7 @@ class scatter final : public substitute, private child_request::parent {
     mutable std::size_t first_open_ = 0;  // all of these before this one have a result
     io::time_point began_{};              // when they were started, if the observer wants commands
     std::optional<routing::gather> gather_;
+    std::optional<flush_check> flush_;
     std::vector<error> errors_;
     std::size_t needless_ = 0;  // parts whose failure does not count
     bool has_found_script_ = false;

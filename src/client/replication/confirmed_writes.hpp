@@ -22,7 +22,7 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
   public:
     explicit confirmed_writes(engine& e) noexcept;
     /// Requires that no request has started.
-    void set_one_shard(bool one_shard) noexcept { doubts_ = routing::doubtful_writes{one_shard}; }
+    void set_one_shard(bool one_shard) noexcept { doubts_.set_one_shard(one_shard); }
 
     /// Whether something is in progress here.
     [[nodiscard]] bool is_active() const noexcept { return is_active_; }

@@ -109,8 +109,11 @@ bool concerns_later_commands(const command_facts& facts) noexcept {
 
 bool concerns_all_keys(const command_facts& facts) noexcept {
     const command_id id = facts.info->id;
-    return id == command_id::flushall || id == command_id::flushdb || id == command_id::dbsize ||
-           id == command_id::keys;
+    return removes_all_keys(facts) || id == command_id::dbsize || id == command_id::keys;
+}
+
+bool removes_all_keys(const command_facts& facts) noexcept {
+    return facts.info->id == command_id::flushall || facts.info->id == command_id::flushdb;
 }
 
 split_command split_by_slot(std::string_view request, const command_facts& facts) {

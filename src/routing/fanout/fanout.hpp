@@ -23,7 +23,7 @@ enum class spread : std::uint8_t {
     nodes,      ///< every primary and every replica
     slots,      ///< split by the slots of its keys: see split_by_slot
     owners,     ///< taken apart by the primaries that serve its slots: see owner_split.hpp
-    channels,   ///< the primaries of the shard channels that it names
+    channels,   ///< the nodes of the shards whose channels it names
     running,    ///< every primary and every replica, but the failure of a replica does not count
 };
 
@@ -43,6 +43,9 @@ bool concerns_later_commands(const command_facts& facts) noexcept;
 
 /// Whether this command for all shards counts, lists or removes keys. Then it also goes to primaries without slots.
 bool concerns_all_keys(const command_facts& facts) noexcept;
+
+/// Whether it is FLUSHALL or FLUSHDB.
+bool removes_all_keys(const command_facts& facts) noexcept;
 
 /// One part of a command that was split by slot.
 struct fragment {

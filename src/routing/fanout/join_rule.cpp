@@ -50,6 +50,12 @@ join_rule join_rule_of(const listed_command& command, bool taken_apart) noexcept
     return spreads ? join_rule::elements : join_rule::one_per_part;
 }
 
+join_rule join_rule_by_reach(const listed_command& command) noexcept {
+    if (command.id == command_id::randomkey) return join_rule::one_found;
+    const join_rule rule = join_rule_of(command, false);
+    return rule == join_rule::channels ? join_rule::as_asked : rule;
+}
+
 join_rule join_rule_at(const target& to, const listed_command& command) noexcept {
     // A result that can hold the reply of each node gets that: programs rely on it.
     switch (detail::target_access::wants_scalar(to) ? command.id : command_id::raw) {

@@ -12,6 +12,7 @@ namespace valkeyxx::routing {
 enum class join_rule : std::uint8_t {
     first_part,   ///< the reply of the first part; they are all the same
     first_added,  ///< the reply that arrived first
+    one_found,    ///< any reply that is not null, if there is one
     sum,
     counts,  ///< `sum`, but `first_part` for a form of the command that returns no number
     least,
@@ -30,6 +31,8 @@ enum class join_rule : std::uint8_t {
 /// chooses them. For these, the rule is chosen here.
 /// @param taken_apart  true for the fragments of a command, false for whole replies of several nodes
 join_rule join_rule_of(const listed_command& command, bool taken_apart) noexcept;
+/// For the whole replies to a command that goes to several nodes without a target.
+join_rule join_rule_by_reach(const listed_command& command) noexcept;
 /// The same for whole replies of the nodes of a target, with regard to the type of the result.
 join_rule join_rule_at(const target& to, const listed_command& command) noexcept;
 

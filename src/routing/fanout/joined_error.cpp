@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "routing/fanout/gather.hpp"
+#include "routing/fanout/reach_rules.hpp"
 
 namespace valkeyxx::routing {
 namespace {
@@ -29,7 +30,7 @@ std::string reasons(std::span<const error> errors) {
 
 }  // namespace
 
-error joined_error(std::span<const error> errors, std::size_t parts) {
+error joined_error(std::span<const error> errors, std::size_t parts, std::string_view advice) {
     const error& first = errors.front();
     const auto is_unconfirmed = [](const error& e) { return e.executed() == executed::yes && e.may_have_run(); };
     if (parts == 1 || std::all_of(errors.begin(), errors.end(), is_unconfirmed)) return first;
@@ -49,12 +50,27 @@ error joined_error(std::span<const error> errors, std::size_t parts) {
                       : any(errc::cancelled)   ? errc::cancelled
                       : all && same            ? first.which()
                                                : errc::partly_failed;
-    return error{
-        {.code = code,
-         .text = std::to_string(errors.size()) + " of its " + std::to_string(parts) + " parts failed" + reasons(errors),
-         .command = first.command(),
-         .executed = ran == executed::no ? executed::no : executed::unknown,
-         .causes = {errors.begin(), errors.end()}}};
+    return error{{.code = code,
+                  .text = std::to_string(errors.size()) + " of its " + std::to_string(parts) + " parts failed" +
+                          reasons(errors) + std::string{code == errc::partly_failed ? advice : ""},
+                  .command = first.command(),
+                  .executed = ran == executed::no ? executed::no : executed::unknown,
+                  .causes = {errors.begin(), errors.end()}}};
+}
+
+error missed_replicas(std::span<const error> errors) {
+    return error{{.code = errc::partly_failed,
+                  .text = "it has run at the primary, but not at each replica" + reasons(errors) +
+                          std::string{advice_on_missed_node(false)},
+                  .command = errors.front().command(),
+                  .executed = executed::unknown,
+                  .causes = {errors.begin(), errors.end()}}};
+}
+
+error without_server_text(const error& why) {
+    if (why.server_code().empty()) return why;
+    const std::string code{why.server_code()};
+    return error{{.code = why.which(), .text = "it has answered " + code, .server_code = code}};
 }
 
 }  // namespace valkeyxx::routing

@@ -21,12 +21,4 @@ std::optional<error> objection_to_replica(const topology::role_facts& role, std:
     return error{errc::unknown_node, "it follows another primary, " + role.follows.text()};
 }
 
-// The text of a refusal may quote a password of ACL SETUSER.
-std::string left_out_warning(std::string_view command, const endpoint& replica, const error& why) {
-    const std::string reason =
-        why.server_code().empty() ? why.text() : "it has answered " + std::string{why.server_code()};
-    return std::string{command} + " has left out the replica " + replica.text() + " (" + reason +
-           "): if that server needs it, repeat it there";
-}
-
 }  // namespace valkeyxx::routing

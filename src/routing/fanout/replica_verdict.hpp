@@ -38,7 +38,4 @@ struct replica_verdict {
 /// @param history  the replication ID of the client's primary; empty: it is not known
 [[nodiscard]] std::optional<error> objection_to_replica(const topology::role_facts& role, std::string_view history);
 
-/// The warning for a command that has succeeded without this replica.
-[[nodiscard]] std::string left_out_warning(std::string_view command, const endpoint& replica, const error& why);
-
 }  // namespace valkeyxx::routing

@@ -11,6 +11,11 @@
 
 namespace valkeyxx::routing {
 
+/// The most that one shard may have of a limit of the client. @param given  by the user; 0: the default
+[[nodiscard]] constexpr std::size_t limit_of_shard(std::size_t given, std::size_t of_client, bool one_shard) noexcept {
+    return given != 0 ? given : std::max<std::size_t>(one_shard ? of_client : of_client / 2, 1);
+}
+
 class shard_reserve {
   public:
     /// The part of a limit that is kept at most. Up to the rest, no shard has to ask.

@@ -32,6 +32,7 @@ class doubtful_writes {
 
     /// @param one_shard  all keys are at one primary
     explicit doubtful_writes(bool one_shard) noexcept : one_shard_{one_shard} {}
+    void set_one_shard(bool one_shard) noexcept { one_shard_ = one_shard; }
 
     [[nodiscard]] bool empty() const noexcept { return all_.empty() && !any_key_since_; }
     /// @param next_number  of the next command that starts

@@ -102,6 +102,7 @@ struct subject {
     bool spans_slots : 1 = false;           ///< it keeps its order with the commands of every slot: see order_key.hpp
     bool by_channel : 1 = false;            ///< with key_route::any: it publishes, and `slot` is that of its channel
     bool publishes : 1 = false;             ///< with key_route::any: it keeps its order with other messages
+    bool for_one_shard : 1 = false;         ///< it would be routed otherwise in a cluster, as DBSIZE and `DEL a b` are
     read_from policy = read_from::primary;  ///< `reads`: which nodes answer it; `primary`: as retry_policy::reads
     node_id pinned = no_node;               ///< the only node for the command; its redirects are returned to the caller
     node_id shard = no_node;  ///< with key_route::any: go to the primary of the shard that this node is or was part of
@@ -260,6 +261,8 @@ class attempt {
     [[nodiscard]] bool has_sent_script() const noexcept { return so_far_.whole; }
     /// Whether another node can get the command if its connection ends before the reply.
     [[nodiscard]] bool may_go_elsewhere(const retry_policy& policy) const noexcept;
+    /// See subject::for_one_shard.
+    [[nodiscard]] bool is_for_one_shard() const noexcept { return subject_.for_one_shard; }
     /// Whether it is a read that replicas may answer.
     [[nodiscard]] bool reads() const noexcept { return subject_.reads; }
     /// Whether a replica must be known to have certain writes to answer it.

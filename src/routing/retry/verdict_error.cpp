@@ -65,8 +65,9 @@ failure failure_of(verdict how, const attempt& tried, const command_facts& facts
             // An error instead of a transaction's replies: the transaction was discarded.
             return {.why = *last, .ran = facts.how == handling::transaction ? executed::no : executed::yes};
         case verdict::of_a_cluster:
-            return not_run(errc::server_error,
-                           last->text() + " (the server is part of a cluster: use cluster=yes or valkeyxx::cluster)");
+            return not_run(
+                errc::server_error,
+                last->text() + " (the server is part of a cluster: to use all its nodes, write cluster=yes)");
         case verdict::too_many_redirects:
             return not_run(errc::too_many_redirects, "redirected too often; the last redirect" + because());
         case verdict::lost:

@@ -23,7 +23,6 @@ using boost::asio::use_future;
 using ::testing::AllOf;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
-using ::testing::Not;
 
 struct warnings : ::testing::Test {
     [[nodiscard]] config watched(const deployment& servers) const {
@@ -40,14 +39,11 @@ struct warnings : ::testing::Test {
 
 TEST_F(warnings, about_settings_come_once_for_each_client) {
     const auto expect_each_once = [&] {
-        EXPECT_THAT(seen->take("tls_not_enabled"),
-                    ElementsAre(AllOf(HasSubstr("set tls.enabled"), Not(HasSubstr("hush")))));
         EXPECT_THAT(seen->take("client_name_changed"), ElementsAre(HasSubstr("client_name")));
         EXPECT_THAT(seen->take("cache_not_enabled"), ElementsAre(HasSubstr("cache=yes")));
     };
     for (const deployment* servers : all_kinds()) {
         config settings = watched(*servers);
-        settings.tls.private_key_password = "hush";
         settings.client_name = "my app";
         client one{settings};
         pipeline reads;
@@ -69,16 +65,9 @@ TEST_F(warnings, do_not_come_for_settings_that_work) {
         settings.sentinel_tls.emplace();
         EXPECT_FALSE(client{settings}.execute(get("a").cached(1s)));
     }
-    for (const char* event : {"tls_not_enabled", "client_name_changed", "cache_not_enabled", "cluster_not_enabled"}) {
+    for (const char* event : {"client_name_changed", "cache_not_enabled"}) {
         EXPECT_THAT(seen->take(event), ElementsAre());
     }
-}
-
-TEST_F(warnings, cover_the_tls_of_sentinels) {
-    config settings = watched(fresh<local_sentinel>());
-    settings.sentinel_tls = tls_options{.min_version = tls_version::v1_3};
-    client{settings}.connect();
-    EXPECT_THAT(seen->take("tls_not_enabled"), ElementsAre(HasSubstr("set sentinel_tls.enabled")));
 }
 
 TEST_F(warnings, name_that_servers_refuse_is_sent_with_underscores) {
@@ -88,18 +77,6 @@ TEST_F(warnings, name_that_servers_refuse_is_sent_with_underscores) {
         settings.protocol = version;
         EXPECT_EQ(client{settings}.execute(raw<std::string>("CLIENT", "GETNAME")), "my_app___~");
     }
-}
-
-TEST_F(warnings, client_for_one_node_of_a_cluster_learns_of_the_option) {
-    const local_cluster& servers = fresh<local_cluster>();
-    config settings = watched(servers);
-    settings.seeds = {servers.primary_of("a")};
-    settings.cluster = false;
-    client one{settings};
-    one.execute(set("a", 1));
-    EXPECT_EQ(one.new_session().execute(get("a")), "1");
-    EXPECT_THAT(seen->take("cluster_not_enabled"), ElementsAre(HasSubstr("cluster=yes")));
-    EXPECT_THAT(one.try_execute(get("b")).error().text(), HasSubstr("cluster=yes"));
 }
 
 TEST_F(warnings, client_whose_url_names_a_replica_learns_of_the_option) {
@@ -115,7 +92,7 @@ TEST_F(warnings, client_whose_url_names_a_replica_learns_of_the_option) {
 }
 
 TEST_F(warnings, name_the_failed_replica_that_a_command_leaves_out) {
-    const auto change = raw("CONFIG", "SET", "slowlog-max-len", "128");
+    const auto change = raw("CONFIG", "RESETSTAT");
     for (deployment* servers : std::vector<deployment*>{&fresh<local_cluster>(), &fresh<local_sentinel>()}) {
         const endpoint down = servers->replicas_of("a").front();
         servers->kill(down);
@@ -130,7 +107,7 @@ TEST_F(warnings, name_the_failed_replica_that_a_command_leaves_out) {
                 return has_run;
             };
             poll_until("the replica to count as failed", succeeds, 60s);
-            EXPECT_THAT(reasons, ElementsAre(AllOf(HasSubstr("CONFIG SET"), HasSubstr(down.text()))));
+            EXPECT_THAT(reasons, ElementsAre(AllOf(HasSubstr("CONFIG RESETSTAT"), HasSubstr(down.text()))));
         };
         expect_warning([&] { return one.try_execute(change.within(2s), on_all_nodes()); });
         expect_warning([&] { return one.try_execute(change.within(2s), on_all_replicas()); });

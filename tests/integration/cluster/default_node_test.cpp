@@ -4,14 +4,12 @@
 
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fixtures/clients/warning_list.hpp"
 #include "integration/testing/deployments.hpp"
 #include "support/features.hpp"
 
@@ -28,11 +26,8 @@ using ::testing::HasSubstr;
 using ::testing::Pair;
 
 struct default_node : ::testing::Test {
-    default_node() { settings.watcher = seen; }
-
     local_cluster& servers = fresh<local_cluster>();
     config settings = settings_for(servers);
-    std::shared_ptr<warning_list> seen = std::make_shared<warning_list>();
 };
 
 TEST_F(default_node, does_not_count_the_subscribers_of_shard_channels) {
@@ -60,32 +55,28 @@ TEST_F(default_node, does_not_count_the_subscribers_of_shard_channels) {
     }
 }
 
-TEST_F(default_node, is_named_once_in_a_warning_for_each_command_that_acts_only_there) {
-    const auto kill = raw("CLIENT", "KILL", "ID", 1'000'000'000);
+TEST_F(default_node, gets_no_command_that_acts_only_there) {
     cluster c{settings};
-    for (int i = 0; i < 3; ++i) {
-        c.execute(kill);
-        c.execute(client_unpause());
-        c.execute(raw("INFO"));
+    for (const auto& each : {raw("CLIENT", "KILL", "ID", 1'000'000'000), raw("CLIENT", "UNPAUSE"), raw("SCAN", 0)}) {
+        for (const auto& refused : {c.try_execute(each), c.try_execute(each, on_primary())}) {
+            EXPECT_EQ(refused.error(), errc::invalid_argument);
+            EXPECT_THAT(refused.error().text(), AllOf(HasSubstr("on(node)"), HasSubstr("set_default_node()")));
+        }
     }
-    const auto about = [&](const char* name) {
-        return AllOf(HasSubstr(name), HasSubstr(c.default_node().value().text()), HasSubstr("on_all_nodes()"));
-    };
-    EXPECT_THAT(seen->take("node_not_chosen"), ElementsAre(about("CLIENT KILL"), about("CLIENT UNPAUSE")));
+    EXPECT_TRUE(c.try_execute(raw("INFO")));
+    EXPECT_TRUE(c.try_execute(publish("news", "x")));
 }
 
-TEST_F(default_node, gets_no_warning_if_the_caller_has_chosen_or_there_is_no_choice) {
+TEST_F(default_node, gets_such_a_command_if_the_caller_has_chosen_or_there_is_no_choice) {
     cluster c{settings};
     for (const target& to : {on(servers.primary_of("a")), on_default_node(), on_all_nodes(), on_slot(1)})
-        c.execute(client_unpause(), to);
+        EXPECT_TRUE(c.try_execute(client_unpause(), to));
     ASSERT_TRUE(c.set_default_node(servers.primary_of("b")));
-    c.execute(client_unpause());
-    for (const deployment* other : std::vector<deployment*>{&fresh<local_server>(), &fresh<local_sentinel>()}) {
-        config one_primary = settings_for(*other);
-        one_primary.watcher = seen;
-        client{one_primary}.execute(client_unpause());
-    }
-    EXPECT_THAT(seen->take("node_not_chosen"), ElementsAre());
+    EXPECT_TRUE(c.try_execute(client_unpause()));
+    local_cluster one_shard{{.shards = 1}};
+    for (const deployment* other :
+         std::vector<deployment*>{&fresh<local_server>(), &fresh<local_sentinel>(), &one_shard})
+        EXPECT_TRUE(client{settings_for(*other)}.try_execute(client_unpause()));
 }
 
 TEST_F(default_node, can_be_replaced_by_several_nodes_whose_counts_are_added) {

@@ -129,12 +129,12 @@ struct copies : ::testing::TestWithParam<calls> {
     [[nodiscard]] any_client new_client() const { return {deployment_kind::listed, GetParam(), settings}; }
     // Only `second` gets the user.
     void expect_first_left_out(const any_client& c, const std::string& user, const std::string& reason) const {
-        c.execute(acl_setuser(user, {"on", ">hush"}));
+        const error why = c.try_execute(acl_setuser(user, {"on", ">hush"})).error();
+        EXPECT_EQ(why, errc::partly_failed);
+        EXPECT_THAT(why.text(), AllOf(HasSubstr(first.address()), HasSubstr(reason), HasSubstr("on_primary()"),
+                                      Not(HasSubstr("hush"))));
         EXPECT_TRUE(has_user(primary, user));
         EXPECT_TRUE(has_user(second, user));
-        EXPECT_THAT(seen->take("nodes_left_out"),
-                    ElementsAre(AllOf(HasSubstr("ACL SETUSER"), HasSubstr(first.address()), HasSubstr(reason),
-                                      Not(HasSubstr("hush")))));
     }
 
     valkey_server primary;
@@ -146,7 +146,7 @@ struct copies : ::testing::TestWithParam<calls> {
 INSTANTIATE_TEST_SUITE_P(calls, copies, ::testing::Values(calls::waiting, calls::async),
                          [](const auto& kind) { return name_of(kind.param); });
 
-TEST_P(copies, leave_out_a_replica_that_refuses_hangs_or_is_down) {
+TEST_P(copies, of_a_user_fail_at_a_replica_that_refuses_hangs_or_is_down) {
     const any_client c = new_client();
     first.admin()({"ACL", "SETUSER", "default", "-acl"});
     expect_first_left_out(c, "refused", "NOPERM");
@@ -156,6 +156,8 @@ TEST_P(copies, leave_out_a_replica_that_refuses_hangs_or_is_down) {
     }
     first.kill9();
     expect_first_left_out(c, "down", "");
+    EXPECT_TRUE(has_script(second, c.execute(script_load("return 3"))));
+    EXPECT_THAT(seen->take("nodes_left_out"), ElementsAre(AllOf(HasSubstr("SCRIPT LOAD"), HasSubstr(first.address()))));
     EXPECT_EQ(c.try_execute(script_kill()).error().server_code(), "NOTBUSY");
     EXPECT_THAT(seen->take("nodes_left_out"), ElementsAre(AllOf(HasSubstr("SCRIPT KILL"), HasSubstr(first.address()))));
 }
@@ -212,7 +214,7 @@ TEST_P(copies, are_not_made_of_what_has_failed_names_its_node_or_is_a_setting) {
     const any_client c = new_client();
     c.execute_on(acl_setuser("by_target", {"on"}), on_primary());
     c.execute(acl_setuser("by_option", {"on"}).read(read_from::primary));
-    c.in_session(acl_setuser("in_session", {"on"}));
+    EXPECT_THROW(c.in_session(acl_setuser("in_session", {"on"})), exception);
     c.execute(config_set({{"slowlog-max-len", "77"}}));
     primary.admin()({"ACL", "SETUSER", "default", "-acl"});
     const error why = c.try_execute(acl_setuser("refused", {"on"})).error();

@@ -231,11 +231,12 @@ void draw_schedule(plan& p, dice& random, const std::string& profile) {
     }
 }
 
-// As with valkey+cluster:// and one host, where the other settings leave open which servers these are.
+// As with one host in the URL, where the client finds out which servers these are: with valkey+cluster://, or with
+// valkey://. In RESP2, the latter runs commands at that host alone until the first MOVED.
 void draw_scheme(config& c, dice& random) {
-    const bool fits = c.seeds.size() == 1 && c.service.empty() && c.replicas.empty() && c.reads == read_from::primary;
-    c.may_be_cluster = fits && random.percent(25);
-    if (c.may_be_cluster) c.cluster = false;
+    if (c.seeds.size() != 1 || !c.service.empty() || !c.replicas.empty() || c.reads != read_from::primary) return;
+    c.may_be_cluster = random.percent(25);
+    if (c.may_be_cluster || (c.protocol == 3 && random.percent(50))) c.cluster = false;
 }
 
 }  // namespace

@@ -23,18 +23,17 @@ config good() {
     return {.seeds = {{"a", 6379}}};
 }
 
-TEST(checked_config, keeps_half_of_a_clusters_limits_for_other_shards) {
+TEST(checked_config, refuses_options_for_tls_without_tls) {
     config c = good();
-    c.max_in_flight = 100;
-    c.max_bytes_in_flight = 1000;
-    EXPECT_EQ(checked(c, layout::cluster).max_in_flight_per_shard, 50U);
-    EXPECT_EQ(checked(c, layout::cluster).max_bytes_in_flight_per_shard, 500U);
-    EXPECT_EQ(checked(c, layout::one_server).max_in_flight_per_shard, 100U);
-    EXPECT_EQ(checked(c, layout::one_server).max_bytes_in_flight_per_shard, 1000U);
-    c.max_in_flight = 1;
-    EXPECT_EQ(checked(c, layout::cluster).max_in_flight_per_shard, 1U);
-    c.max_in_flight_per_shard = 70;
-    EXPECT_EQ(checked(c, layout::cluster).max_in_flight_per_shard, 70U) << "as the user says";
+    c.sentinel_tls.emplace();
+    EXPECT_NO_THROW(checked(c, layout::service));
+    c.sentinel_tls->min_version = tls_version::v1_3;
+    EXPECT_THROW(checked(c, layout::service), exception);
+    c = good();
+    c.tls.ca_file = "ca.pem";
+    EXPECT_THROW(checked(c, layout::one_server), exception);
+    c.tls.enabled = true;
+    EXPECT_NO_THROW(checked(c, layout::one_server));
 }
 
 TEST(checked_config, refuses_values_just_outside_their_limits) {

@@ -88,6 +88,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"command_timeout", text(c.command_timeout)},
             {"cluster", text(c.cluster)},
             {"may_be_cluster", text(c.may_be_cluster)},
+            {"never_cluster", text(c.never_cluster)},
             {"connect_timeout", text(c.connect_timeout)},
             {"dynamic_seeds", text(c.dynamic_seeds)},
             {"framework", text(c.framework)},

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "routing/fanout/joined_error.hpp"
+
 #include <chrono>
 
 namespace valkeyxx::routing::replica_verdict_test {
@@ -41,9 +43,7 @@ TEST(replica_verdict, objects_to_a_primary_and_to_another_history) {
 
 TEST(replica_verdict, quotes_only_the_code_of_a_refusal) {
     const error why{{.code = errc::server_error, .text = "ERR Error in modifier '<hush'", .server_code = "ERR"}};
-    EXPECT_EQ(left_out_warning("ACL SETUSER", {"10.0.0.2", 6379}, why),
-              "ACL SETUSER has left out the replica 10.0.0.2:6379 (it has answered ERR): if that server needs it, "
-              "repeat it there");
+    EXPECT_EQ(without_server_text(why).text(), "it has answered ERR");
 }
 
 }  // namespace

@@ -29,6 +29,13 @@ struct hung_shards {
     }
 };
 
+TEST(shard_reserve, leaves_half_of_a_clusters_limits_to_other_shards) {
+    EXPECT_EQ(routing::limit_of_shard(0, 100, false), 50U);
+    EXPECT_EQ(routing::limit_of_shard(0, 100, true), 100U);
+    EXPECT_EQ(routing::limit_of_shard(0, 1, false), 1U);
+    EXPECT_EQ(routing::limit_of_shard(70, 100, false), 70U) << "as the user says";
+}
+
 TEST(shard_reserve, leaves_each_shard_its_share_whatever_the_others_have_taken) {
     base::random dice{1};
     for (int run = 0; run < 200; ++run) {

@@ -210,18 +210,17 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         log.subscription_changed({.what = message_kind::gap_began, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::gap, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::refused, .name = "c", .node = &a});
-        for (const char* name :
-             {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited",
-              "exclusive_connections_full", "node_refusing", "node_unreachable", "wrong_node", "deployment_replaced",
-              "cluster_not_enabled", "url_names_replica"}) {
+        for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable",
+                                 "confirmation_limited", "exclusive_connections_full", "node_refusing",
+                                 "node_unreachable", "wrong_node", "deployment_replaced", "url_names_replica"}) {
             log.happened({.name = name, .level = log_level::warning, .node = &a, .why = &why});
         }
         log.happened({.name = "shard_down", .level = log_level::error, .node = &a, .why = &why});
         log.happened({.name = "node_slow", .level = log_level::warning, .node = &a});
         log.happened({.name = "node_healthy", .level = log_level::info, .node = &a});
         log.happened({.name = "found_done", .level = log_level::debug, .node = &a});
-        for (const char* name : {"cache_not_shared", "once_unsupported", "cache_not_enabled", "tls_not_enabled",
-                                 "client_name_changed", "nodes_left_out", "node_not_chosen"}) {
+        for (const char* name :
+             {"cache_not_shared", "once_unsupported", "cache_not_enabled", "client_name_changed", "nodes_left_out"}) {
             log.happened({.name = name, .level = log_level::warning, .why = &why});
         }
         ended_command e = ended(a, command_class::read, 2ms);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/brief_error.hpp"
+#include "routing/layout_rule.hpp"
 
 #include <valkeyxx/commands/generic.hpp>
 
@@ -118,38 +119,49 @@ result<scan_source_owner> keys_of(const key_scan_options& options, const config&
                                              into}};
 }
 
-// A scan of keys that is made before the layout is decided. Its first round only waits for that decision.
-class undecided_source final : public scan_source {
+// A scan of keys by a client whose server may turn out to be a node of a cluster. It then scans that cluster instead.
+class either_source final : public scan_source {
   public:
-    undecided_source(const key_scan_options& options, clients::engine& on, scan_sink& into)
+    either_source(const key_scan_options& options, clients::engine& on, bool has_met_server, scan_sink& into)
         : engine_{on},
           of_cluster_{keys_of(options, on.settings(), false, into)},
           of_server_{keys_of(options, on.settings(), true, into)},
-          cursor_{is_start(options.cursor) ? std::string_view{} : std::string_view{options.cursor}} {
-        if (!of_cluster_ && !of_server_) throw exception{of_cluster_.error()};
+          cursor_{is_start(options.cursor) ? std::string_view{} : std::string_view{options.cursor}},
+          is_unique_{options.unique} {
+        if (!of_server_ && (has_met_server || !of_cluster_)) throw exception{of_server_.error()};
+        if (of_server_ && on.published_layout() == layout::one_server) scan_ = of_server_->get();
     }
 
     [[nodiscard]] bool finished() const noexcept override { return scan_ != nullptr && scan_->finished(); }
     features::scan_round next_round(std::shared_ptr<const shard_map> map) override {
-        if (scan_ != nullptr) return scan_->next_round(std::move(map));
-        // The client answers a command without keys itself, as soon as commands may start.
+        if (scan_ != nullptr && !is_outdated()) return scan_->next_round(std::move(map));
+        // The client answers a command without keys itself, as soon as commands may start. A cursor of a cluster needs
+        // the handshake.
+        const bool needs_handshake = engine_.published_layout() == layout::one_server;
         features::scan_round round;
-        round.requests.push_back({.command = commands::exists(std::vector<std::string>{}).encoded()});
+        round.requests.push_back({.command = needs_handshake ? raw("ECHO", "").encoded()
+                                                             : commands::exists(std::vector<std::string>{}).encoded()});
+        is_waiting_ = true;
         return round;
     }
     void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept override {
-        if (scan_ != nullptr) return scan_->on_reply(request, reply, from);
-        chosen_ = engine_.one_shard() ? &of_server_ : &of_cluster_;
+        if (!is_waiting_) scan_->on_reply(request, reply, from);
     }
     void on_error(std::size_t request, error why) noexcept override {
-        if (scan_ != nullptr) return scan_->on_error(request, std::move(why));
-        failure_ = why.with("SCAN", {}, 0, executed::no);
+        if (!is_waiting_) return scan_->on_error(request, std::move(why));
+        if (why != errc::server_error) failure_ = why.with("SCAN", {}, 0, executed::no);
     }
     std::optional<error> end_round() override {
-        if (scan_ != nullptr) return scan_->end_round();
-        if (chosen_ == nullptr) return std::exchange(failure_, std::nullopt);
-        if (!*chosen_) return chosen_->error();
-        scan_ = (*chosen_)->get();
+        if (!std::exchange(is_waiting_, false) && !is_outdated()) {
+            has_begun_ = true;
+            return scan_->end_round();
+        }
+        if (failure_) return std::exchange(failure_, std::nullopt);
+        if (is_unique_ && has_begun_)
+            return error{errc::invalid_argument, std::string{routing::server_is_in_cluster} + ": begin a new scan"};
+        auto& chosen = engine_.published_layout() == layout::cluster ? of_cluster_ : of_server_;
+        if (!chosen) return chosen.error();
+        scan_ = chosen->get();
         return std::nullopt;
     }
     [[nodiscard]] std::string cursor(bool before) const override {
@@ -161,13 +173,19 @@ class undecided_source final : public scan_source {
     [[nodiscard]] std::size_t starts() const noexcept override { return scan_ != nullptr ? scan_->starts() : 0; }
 
   private:
+    [[nodiscard]] bool is_outdated() const noexcept {
+        return of_server_ && scan_ == of_server_->get() && engine_.published_layout() == layout::cluster;
+    }
+
     clients::engine& engine_;
     result<scan_source_owner> of_cluster_;
     result<scan_source_owner> of_server_;
-    result<scan_source_owner>* chosen_ = nullptr;
-    scan_source* scan_ = nullptr;  // the chosen one, after the first round
+    scan_source* scan_ = nullptr;  // one of the two
     std::string cursor_;
     std::optional<error> failure_;
+    bool is_unique_;
+    bool is_waiting_ = false;  // this round only waits for the layout
+    bool has_begun_ = false;   // keys may have been returned
 };
 
 }  // namespace
@@ -175,12 +193,13 @@ class undecided_source final : public scan_source {
 scan_source_owner source_of(const key_scan_options& options, clients::engine& on, scan_sink& into) {
     check(options.count >= 1, "the count of a scan must be at least 1");
     check(options.parallel >= 1, "a scan must use at least 1 node at a time");
-    const layout servers = [&on] {
-        const std::lock_guard lock{on.mutex()};
-        return on.layout();
-    }();
-    if (servers == layout::undecided) return scan_source_owner{new undecided_source{options, on, into}};
-    return keys_of(options, on.settings(), servers != layout::cluster, into).value();
+    std::unique_lock lock{on.mutex()};
+    const bool is_open = on.is_undecided() || on.may_become_cluster();
+    const bool has_met_server = on.may_become_cluster() && on.counters().connects != 0;
+    const bool one_shard = on.one_shard();
+    lock.unlock();
+    if (is_open) return scan_source_owner{new either_source{options, on, has_met_server, into}};
+    return keys_of(options, on.settings(), one_shard, into).value();
 }
 
 scan_source_owner source_of(const member_scan_plan& plan, clients::engine& /*on*/, scan_sink& into) {

@@ -9,7 +9,6 @@
 
 #include "base/refused_login.hpp"
 #include "client/connection/connection.hpp"
-#include "features/settings/setting_warnings.hpp"
 #include "io/stream.hpp"
 #include "protocol/second_auth.hpp"
 #include "routing/reads/primary_rule.hpp"
@@ -34,7 +33,7 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
                                                        bool reading) {
     const config& c = e.settings();
     if (e.is_sentinel(node)) {
-        protocol::handshake_settings sentinel{.client_name = features::accepted_client_name(c.client_name),
+        protocol::handshake_settings sentinel{.client_name = protocol::accepted_client_name(c.client_name),
                                               .framework = c.framework,
                                               .resp3 = c.protocol != 2};
         if (e.layout() != detail::layout::sentinels && c.sentinel_events) {
@@ -43,7 +42,7 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
         }
         return sentinel;
     }
-    return {.client_name = features::accepted_client_name(c.client_name),
+    return {.client_name = protocol::accepted_client_name(c.client_name),
             .framework = c.framework,
             .database = c.database,
             .resp3 = c.protocol != 2,
@@ -226,6 +225,10 @@ error handshaker::refusal(const error& why) const {
     return base::refused_login(why, has_source && !(may_not && owner_.sends_readonly()));
 }
 
+bool handshaker::finds_cluster() const noexcept {
+    return handshake_->in_cluster() && context_.may_become_cluster();
+}
+
 const protocol::handshake& handshaker::accept(io::time_point now) {
     round_trip_ = now - sent_at_;
     protocol_ = handshake_->protocol();
@@ -237,13 +240,6 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     is_anonymous_ = handshake_->is_anonymous();
     is_unidentified_ = handshake_->is_unidentified();
     at_replica_ = handshake_->at_replica();
-    if (handshake_->in_cluster() && context_.layout() == detail::layout::one_server &&
-        context_.report().is_first(reporter::once::no_cluster)) {
-        context_.report().warn("cluster_not_enabled", errc::invalid_argument,
-                               "the server is part of a cluster, but the client uses only this node: to use all, add "
-                               "cluster=yes to the URL",
-                               &owner_.at());
-    }
     node_connect_state& node = context_.connect_state_of(owner_.node());
     if (protocol_ == 3) node.in_cluster = handshake_->in_cluster();
     const bool is_single =

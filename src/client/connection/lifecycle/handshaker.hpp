@@ -34,6 +34,8 @@ class handshaker final : private protocol::membership {
     void authorize(const result<credentials>& answer);
     /// True: the handshake has succeeded. Call accept() and finish() next.
     [[nodiscard]] bool handshake_reply(reply_view reply);
+    /// Before accept(): whether a client with may_become_cluster() has reached a node of a cluster.
+    [[nodiscard]] bool finds_cluster() const noexcept;
     /// Keeps the result. The returned handshake exists until finish().
     /// @param now  when the connection became ready
     const protocol::handshake& accept(io::time_point now);

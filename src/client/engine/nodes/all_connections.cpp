@@ -9,7 +9,6 @@
 #include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
-namespace {
 
 std::vector<std::shared_ptr<connection>> all_connections(engine& e) {
     std::vector<std::shared_ptr<connection>> all;
@@ -22,8 +21,6 @@ std::vector<std::shared_ptr<connection>> all_connections(engine& e) {
     for (connection* const c : links) all.push_back(c->shared_from_this());
     return all;
 }
-
-}  // namespace
 
 std::vector<std::shared_ptr<connection>> connections_to(engine& e, routing::node_id node) {
     auto all = all_connections(e);

@@ -16,7 +16,8 @@ namespace valkeyxx::clients {
 class connection;
 class engine;
 
-/// Also those that are not open.
+/// Both include those that are not open.
+[[nodiscard]] std::vector<std::shared_ptr<connection>> all_connections(engine& e);
 [[nodiscard]] std::vector<std::shared_ptr<connection>> connections_to(engine& e, routing::node_id node);
 /// One entry for each address that is or was in use.
 [[nodiscard]] std::vector<node_stats> statistics_by_node(engine& e);

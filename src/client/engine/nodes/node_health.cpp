@@ -261,6 +261,16 @@ std::optional<error> node_health::objection_to(routing::node_id node, std::strin
     return engine_.updater().objection_to(node, run_id);
 }
 
+void node_health::forget_failures(routing::node_id node) {
+    engine_.dialling_of(node).came_back(io::clock::now());
+    engine_.router().set_health(node, routing::health::well);
+    review(node);
+}
+
+bool node_health::met_cluster(connection& c) {
+    return engine_.updater().met_cluster(c);
+}
+
 void node_health::met_other_cluster(const connection& c, const topology::cluster_identity& its) {
     engine_.updater().met_other_cluster(c.node(), its);
 }

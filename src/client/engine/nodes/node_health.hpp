@@ -19,6 +19,9 @@ class node_health final : public node_events {
     /// A node that users need could not be reached, or is silent.
     void node_down(routing::node_id node);
 
+    /// The node has answered, although no connection to it has been of use.
+    void forget_failures(routing::node_id node);
+
     /// Whether a connection to the node is silent, and the node has not answered the question about it either.
     [[nodiscard]] bool is_silent(routing::node_id node, io::time_point now) const noexcept {
         return stalled_.has_no_answer_from(node, now);
@@ -40,6 +43,7 @@ class node_health final : public node_events {
     [[nodiscard]] bool needed(const connection& c) const noexcept override;
     [[nodiscard]] bool answers(routing::node_id node) const noexcept override;
     [[nodiscard]] std::optional<error> objection_to(routing::node_id node, std::string_view run_id) override;
+    [[nodiscard]] bool met_cluster(connection& c) override;
     void met_other_cluster(const connection& c, const topology::cluster_identity& its) override;
     void publishes(const connection& c) override;
     void shared_ended(const connection& c) noexcept override;

@@ -418,6 +418,18 @@ request& request_order::take_first(retry_queue::group& from) noexcept {
     return r;
 }
 
+// No request is sent before the topology arrives, so each one has its sequences again by then.
+void request_order::start_in_cluster() noexcept {
+    retry_queue::group outdated;
+    retries_.for_each([&](order_entry& e) {
+        e.who.route.attempt.is_for_one_shard() ? retry_queue::splice(e, outdated) : release(e);
+    });
+    while (!outdated.empty()) {
+        request& r = take_first(outdated);
+        engine_.proceed(r, [&] { engine_.dispatcher().start_in_cluster(r); });
+    }
+}
+
 void request_order::fail_all(const error& why) noexcept {
     retry_queue::group all;
     retries_.for_each([&all](order_entry& e) { retry_queue::splice(e, all); });

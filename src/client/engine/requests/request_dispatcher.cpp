@@ -8,6 +8,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/fanout/reach_rules.hpp"
 #include "routing/reads/primary_rule.hpp"
 #include "routing/retry/verdict_error.hpp"
 
@@ -93,8 +94,6 @@ void request_dispatcher::route(request& r) {
         if (!engine_.limits().waits_behind_others(r)) split_or_route(r);
     } else if (!r.route.substitute) {
         if (r.route.attempt.reads()) return engine_.reads().route(r);
-        if (r.facts().info->reach == command_reach::acts_on_node) [[unlikely]]
-            warn_unless_node_is_chosen(r);
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready() && r.route.substitute->needs_topology()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
@@ -104,19 +103,23 @@ void request_dispatcher::route(request& r) {
     }
 }
 
-void request_dispatcher::warn_unless_node_is_chosen(const request& r) {
-    routing::router& router = engine_.router();
-    if (engine_.one_shard() || r.wants(demand::own_target) || !r.is_from_user() || !router.ready()) return;
-    const routing::node_id node = router.default_node();
-    if (node == routing::no_node || router.implied_node() == node || !warned_of_.insert(r.facts().info->id).second)
-        return;
-    engine_.report().warn("node_not_chosen", errc::invalid_argument,
-                          r.name() + " acts only on the default node " + router.at(node).text() +
-                              ", which the client has chosen: add the target on(node), on_all_primaries() or "
-                              "on_all_nodes(), or call set_default_node()");
+bool request_dispatcher::lacks_target(const request& r, routing::node_id node) const noexcept {
+    const routing::router& router = engine_.router();
+    const bool is_chosen =
+        r.route.pinned != routing::no_node || r.route.shard != routing::no_node || router.is_chosen(node);
+    if (engine_.one_shard() || is_chosen || !r.is_from_user()) return false;
+    if (r.facts().info->id != command_id::cluster_forget) return router.has_several_shards() || !router.ready();
+    const connection* const sample = router.ready() ? engine_.nodes().shared_connection(router.told_by()) : nullptr;
+    return sample != nullptr && sample->greeting().server().keeps_forget_to_itself();
+}
+
+void request_dispatcher::start_in_cluster(request& r) {
+    if (engine_.preparer().prepare_for_cluster(r)) dispatch(r, request_order::origin::submitted);
 }
 
 void request_dispatcher::perform(request& r, const routing::step& s) {
+    if (r.route.attempt.is_for_one_shard() && !engine_.one_shard() && s.act != routing::action::finish) [[unlikely]]
+        return start_in_cluster(r);
     if (s.refresh) [[unlikely]] {
         if (s.act == routing::action::send) {
             engine_.updater().patched(io::clock::now(), s.node);
@@ -146,6 +149,8 @@ void request_dispatcher::send(request& r, const routing::step& s) {
                                       named.text() + " for its primary: add the target on(node) or on_primary()"},
                             executed::no);
     }
+    if (routing::may_need_target(*r.facts().info) && lacks_target(r, s.node)) [[unlikely]]
+        return engine_.fail(r, routing::target_is_missing(*r.facts().info), executed::no);
     if (routing::stops_script(r.facts()) && needs_own_way(r, s)) [[unlikely]] {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstddef>
-#include <set>
 
 #include "client/connection/request.hpp"
 #include "client/engine/order/request_order.hpp"
@@ -28,6 +27,8 @@ class request_dispatcher final {
     void perform(request& r, const routing::step& s);
     /// Routes a request that request_order has let pass after a wait.
     void route(request& r);
+    /// Dispatches a request again that was prepared for a single server: see subject::for_one_shard.
+    void start_in_cluster(request& r);
     /// A request with key_route::unlisted comes to request_order, where it may have to wait.
     void look_up_ahead(const request& r) { resolver_.ask_ahead(r); }
 
@@ -43,8 +44,8 @@ class request_dispatcher final {
   private:
     // For a request that does not simply go to the primary of its slot.
     void split_or_route(request& r);
-    // For command_reach::acts_on_node.
-    void warn_unless_node_is_chosen(const request& r);
+    // For a command with routing::may_need_target() that is about to go to this node.
+    [[nodiscard]] bool lacks_target(const request& r, routing::node_id node) const noexcept;
     // Every tracked request leaves here for a node.
     void send(request& r, const routing::step& s);
     // For a command that stops a script.
@@ -56,7 +57,6 @@ class request_dispatcher final {
     node_queries queries_{engine_};
     command_resolver resolver_;
     std::size_t answers_due_ = 0;
-    std::set<command_id> warned_of_;
 };
 
 }  // namespace valkeyxx::clients

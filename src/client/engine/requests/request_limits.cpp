@@ -289,6 +289,11 @@ void request_limits::refuse_waiting(const error& why, const std::function<bool(c
 }
 
 void request_limits::layout_is_decided() noexcept {
+    const config& limits = engine_.settings();
+    for (const auto& c : engine_.nodes().all()) {
+        if (c) c->limit().set(limits.max_in_flight_per_shard, limits.max_bytes_in_flight_per_shard);
+    }
+    if (!admission_.is_paused()) return;
     // A request that starts gets its time to block from request_preparer.
     for (request& r : admission_.waiting()) r.set_deadline(r.deadline() - engine_.preparer().time_to_block(r));
     admission_.set_paused(false);

@@ -75,7 +75,7 @@ class request_limits {
     void count_retry() noexcept {
         for (request& r : admission_.waiting()) r.route.attempt.count_retries(1);
     }
-    /// Ends the pause of layout::undecided.
+    /// Applies the limits of the new layout, and ends the pause of layout::undecided.
     void layout_is_decided() noexcept;
     /// Fails those of the requests that wait for the limits of the client which `which` selects.
     void refuse_waiting(const error& why, const std::function<bool(const request&)>& which) noexcept;

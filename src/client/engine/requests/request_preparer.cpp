@@ -16,6 +16,8 @@
 #include "command_core/without_keys.hpp"
 #include "resp/request_words.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/fanout/reach_rules.hpp"
+#include "routing/layout_rule.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
@@ -146,13 +148,35 @@ bool request_preparer::prepare_special(request& r) {
         return engine_.refuse_argument(r, "after MULTI it is only queued, so it cannot have into(): use a transaction");
     if (how == handling::refreshes && session != nullptr)
         return engine_.refuse_argument(r, "it cannot run in a session");
-    if (how != handling::transaction || engine_.one_shard() || !routing::is_transaction_across_slots(r.facts()))
+    return accepts_reach(r);
+}
+
+bool request_preparer::accepts_reach(request& r) {
+    if (r.session() != nullptr && routing::needs_other_nodes(*r.facts().info, engine_.other_nodes()))
+        return engine_.refuse_argument(r, "it is for several nodes, but a session has one: run it with the client");
+    if (r.facts().how != handling::transaction || engine_.one_shard() ||
+        !routing::is_transaction_across_slots(r.facts()))
         return true;
     // The transaction was started before the client knew that it has a cluster. Later ones get a more exact error.
     return engine_.refuse_started(
         r, error{errc::cross_slot,
                  "its commands are for several slots or nodes, but a transaction runs on one node; give its keys "
                  "a common hash tag such as {user:1}"});
+}
+
+// Its entry in the order has the sequences of a single server.
+bool request_preparer::prepare_for_cluster(request& r) {
+    if (r.order.entry != nullptr) engine_.order().ended(r);
+    if (r.route.shard != routing::no_node) {  // Its call chooses the nodes again.
+        engine_.fail(r, base::brief_error(errc::connection_lost, routing::server_is_in_cluster), executed::no);
+        return false;
+    }
+    const bool may_have_run = r.route.attempt.may_have_run();
+    engine_.reads().forget_write(r);
+    engine_.reads().begin_write(r);
+    r.route.attempt.reset(subject_of(r));
+    if (may_have_run) r.route.attempt.runs_again();
+    return accepts_reach(r);
 }
 
 void request_preparer::report_plain_write(const request& r) {
@@ -258,6 +282,8 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
         .by_channel = by_channel,
         .publishes = in_order && !r.wants(demand::own_target) && routing::is_message(r.facts(), engine_.one_shard()),
+        .for_one_shard = engine_.may_become_cluster() && r.route.pinned == routing::no_node &&
+                         (r.facts().route != key_route::slot || routing::spans_slots(r.facts())),
         .policy = reads ? engine_.reads().policy_of(r) : read_from::primary,
         .pinned = r.route.pinned,
         .shard = r.route.shard};

@@ -29,6 +29,9 @@ class request_preparer {
     [[nodiscard]] bool prepare(request& r);
     /// A server has described its command, which the table does not know, so its facts have changed.
     void described(request& r) noexcept;
+    /// For a request with subject::for_one_shard, once the server has turned out to be a node of a cluster. False: it
+    /// has ended.
+    [[nodiscard]] bool prepare_for_cluster(request& r);
     /// What prepare() adds to its deadline, since its command blocks.
     [[nodiscard]] std::chrono::milliseconds time_to_block(const request& r) const noexcept;
     /// What its attempt needs to know.
@@ -45,6 +48,8 @@ class request_preparer {
     // These return false if the request has failed.
     [[nodiscard]] bool accepts_options(request& r);
     [[nodiscard]] bool accepts_command(request& r);
+    // Whether its connection reaches all nodes that it is for.
+    [[nodiscard]] bool accepts_reach(request& r);
     [[nodiscard]] bool enter_session(request& r);
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);

@@ -15,6 +15,7 @@
 #include "client/engine/order/request_traits.hpp"
 #include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
+#include "routing/layout_rule.hpp"
 #include "routing/nodes/unidentified_node.hpp"
 #include "routing/reads/primary_rule.hpp"
 #include "routing/replication/replication.hpp"
@@ -135,6 +136,9 @@ void request_recovery::refused(request& r, std::string_view text, bool is_withhe
         }
     }
     connection& on = *r.wire.on;
+    if (engine_.may_become_cluster() && routing::shows_cluster(r.facts(), text, on.protocol()) &&
+        engine_.updater().met_cluster(on))
+        return start_after_redirect(r);
     const routing::error_reply reply = describe_reply(r, text, is_withheld);
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
@@ -173,6 +177,14 @@ void request_recovery::turned_away(request& r, std::string_view text) noexcept t
     engine_.dispatcher().perform(r, then.next);
 } catch (const std::bad_alloc&) {
     engine_.no_memory(r, executed::no);
+}
+
+// It waits for the topology, like all others.
+void request_recovery::start_after_redirect(request& r) {
+    if (r.route.pinned != routing::no_node)
+        return engine_.fail(r, base::brief_error(errc::connection_lost, routing::server_is_in_cluster), executed::no);
+    if (engine_.order().returned(r, routing::comeback::redirected))
+        engine_.dispatcher().perform(r, r.route.attempt.start(engine_.router(), engine_.policy()));
 }
 
 // The server behind the proxy may still run the command, after later ones. So it is not sent again.
@@ -356,6 +368,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                               .cut_off = c.begun && how.by_server,
                               .served = how.served,
                               .no_way = how.why == errc::cannot_connect,
+                              .by_client = !how.was_ready && how.why == errc::client_closed,
                               .bytes = r.sent_size(),
                               .behind = static_cast<std::size_t>(&c - all.data())};
         try {

@@ -56,6 +56,8 @@ class request_recovery final : public request_events {
     void report(const request& r, const routing::sequel& then, routing::node_id from);
     // Sends a command again, without counting a retry.
     void start_over(request& r, std::string_view text);
+    // For the request whose redirect has shown that the server is a node of a cluster.
+    void start_after_redirect(request& r);
     void lost_by_proxy(request& r, std::string_view text);
     void lost(request& r, const routing::loss& how, const connection_end& end);
     void leave_detour(request& r);

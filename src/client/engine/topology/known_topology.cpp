@@ -40,17 +40,20 @@ shard_map known_topology::map_of_seeds() const {
 
 void known_topology::adopt_seeds() {
     engine_.router().adopt(map_of_seeds(), engine_.router().tick());
+    first_seed_ = engine_.router().primary(0);
 }
 
-void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noexcept try {
+void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noexcept {
     former_updater_ = std::exchange(updater_, std::move(next));
+    former_updater_->stop();
     map_.reset();
     why_no_map_.reset();
-    if (engine_.router().ready()) {
-        changed();
-    } else {
-        updater_->want(io::clock::now());
-    }
+}
+
+void known_topology::begin() noexcept try {
+    if (engine_.router().ready()) return changed();
+    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->map_changed();
+    updater_->want(io::clock::now());
 } catch (const std::bad_alloc&) {
     // Commands and subscriptions ask for a topology themselves if they lack one.
 }

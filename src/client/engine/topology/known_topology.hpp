@@ -20,8 +20,12 @@ class known_topology final : private timed {
     [[nodiscard]] topology_updater& updater() const noexcept { return *updater_; }
     /// The seeds become the topology, of a single server or of sentinels.
     void adopt_seeds();
+    /// The node that adopt_seeds() has made the primary.
+    [[nodiscard]] routing::node_id first_seed() const noexcept { return first_seed_; }
     /// The layout has been decided. The former updater may be on the stack, so it is kept.
     void replace_updater(std::unique_ptr<topology_updater> next) noexcept;
+    /// The new updater takes up its work.
+    void begin() noexcept;
     /// A copy for users.
     [[nodiscard]] std::shared_ptr<const shard_map> current();
     /// Why there is no topology; nullopt: there is one, or nothing has failed yet.
@@ -74,6 +78,7 @@ class known_topology final : private timed {
     void leave_former_nodes();
 
     engine& engine_;
+    routing::node_id first_seed_ = routing::no_node;
     bool replicas_wanted_;
     std::unique_ptr<topology_updater> updater_;
     std::unique_ptr<topology_updater> former_updater_;

@@ -75,6 +75,9 @@ class topology_updater {
                                                      const request& /*r*/) {
         return routing::successor::not_sought;
     }
+    /// A client with may_become_cluster() has learned on this connection that its server is a node of a cluster. True:
+    /// it is the client of that cluster now, and the connection has ended unless it was ready.
+    [[nodiscard]] virtual bool met_cluster(connection& /*on*/) { return false; }
     /// The client's first connection has reached a replica.
     virtual void began_at_replica(const connection& /*c*/) noexcept {}
     /// The client uses the node in a way that succeeds at a wrong node, too. `no_node`: the primaries of some slots.
