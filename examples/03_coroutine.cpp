@@ -35,17 +35,22 @@ asio::awaitable<void> greet(vk::config settings) {
     if (!count) std::cout << "not counted: " << count.error().text() << '\n';
 }
 
-asio::awaitable<void> wait_for_a_job(vk::config settings) {
+asio::awaitable<void> read_impatiently(vk::config settings) {
     using asio::experimental::awaitable_operators::operator||;
     const auto executor = co_await asio::this_coro::executor;
     vk::async_cluster cluster{executor, settings};
-    asio::steady_timer patience{executor, std::chrono::milliseconds{50}};
+    asio::steady_timer patience{executor, std::chrono::seconds{5}};
 
-    // The operation that completes first cancels the other one.
-    const auto next_job = cmd::blpop({"jobs:none"}, std::chrono::seconds{0});
+    // The operation that completes first cancels the other one, whose result is dropped.
+    const auto read = cmd::get("user:3");
     const auto first =
-        co_await (cluster.execute(next_job, asio::use_awaitable) || patience.async_wait(asio::use_awaitable));
-    if (first.index() == 1) std::cout << "there is no job\n";
+        co_await (cluster.execute(read, asio::use_awaitable) || patience.async_wait(asio::use_awaitable));
+    if (first.index() == 1) std::cout << "the server is slow\n";
+
+    // So a pop gets a time of its own instead.
+    const auto next_job = cmd::blpop({"jobs:none"}, std::chrono::milliseconds{50});
+    const auto job = co_await cluster.execute(next_job, asio::use_awaitable);
+    if (!job) std::cout << "there is no job\n";
 
     co_await cluster.execute(cmd::del({"user:3", "user:4"}), asio::use_awaitable);
 }
@@ -64,7 +69,7 @@ int main(int argc, char** argv) {
         });
         loop.run();
         loop.restart();
-        asio::co_spawn(loop, wait_for_a_job(vk::parse_url(argv[1]).value()), [](const std::exception_ptr& failure) {
+        asio::co_spawn(loop, read_impatiently(vk::parse_url(argv[1]).value()), [](const std::exception_ptr& failure) {
             if (failure) std::rethrow_exception(failure);
         });
         loop.run();

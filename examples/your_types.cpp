@@ -112,6 +112,7 @@ void stop_a_worker(vk::cluster& cluster) {
     std::thread worker{[&] {
         const vk::cancel_scope scope{stop};  // or the std::stop_token of a std::jthread
         const auto job = cluster.try_execute(cmd::blpop("chores", 0s));
+        if (job && *job) std::cout << "next: " << (*job)->element << '\n';  // also after the cancellation
         if (!job && job.error() == vk::errc::cancelled) std::cout << "stopped\n";
     }};
     stop.cancel();  // from any thread, or from a signal handler

@@ -65,8 +65,9 @@ class scan_operation;
 /// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key: one
 /// that a later write has overtaken fails instead of running late. See docs/guarantees.md#order.
 ///
-/// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
-/// docs/errors.md#cancel-a-call. For the executor and allocator of a handler, see docs/async.md.
+/// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`, but a blocking pop that has
+/// taken an element returns it. See docs/errors.md#cancel-a-call. For the executor and allocator of a handler, see
+/// docs/async.md.
 ///
 /// In a forked child process, all calls fail with `after_fork`, and callbacks run before the call returns
 /// (docs/threads.md).
@@ -94,7 +95,8 @@ class async_client {
     /// Calls close(). If the client has its own thread, the destructor also waits until that thread has run the
     /// functions that were posted to it, unless it is called on that thread.
     /// If a callback of another client destroys this one, the destructor waits for callbacks that run on other threads.
-    /// So callbacks of two clients must not destroy each other's client.
+    /// So callbacks of two clients must not destroy each other's client. In a callback, the destructor cannot wait for
+    /// the replies to blocking pops: call close(), and destroy the client when they have completed.
     ~async_client();
 
     /// Starts a command. `handler` is a callback that takes a `result<R>`, or an Asio token with the signature
@@ -272,6 +274,9 @@ class async_client {
     /// Fails all unfinished calls, and all later ones, with `client_closed`. Runs their callbacks before it returns,
     /// and waits for callbacks that run on other threads. If a callback of any client calls close(), it does not wait
     /// for other threads, since these could be waiting for it. May be called more than once.
+    ///
+    /// A blocking pop that has taken an element returns it. close() waits at most `config::suspect_after` for such
+    /// replies. In a callback it does not wait for them: the pops then complete on the event loop.
     ///
     /// If a callback starts another command each time it is called, these callbacks continue on the event loop after
     /// close() has returned. The destructor waits for them, so they have to stop when the error is `client_closed`.

@@ -22,7 +22,7 @@ class optimistic_course;
 ///
 /// The destructor does not interrupt a command: the session gives its connection back when the command has completed.
 /// The client must outlive the command. Cancelling a command that was sent closes the connection and ends the session,
-/// unless it was the first command.
+/// unless it was the first command and has failed.
 class async_session {
   public:
     async_session(async_session&&) noexcept;

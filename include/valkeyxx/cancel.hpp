@@ -40,7 +40,8 @@ class cancel_source {
 
 /// While it exists, its source can cancel the calls that this thread makes to synchronous clients, sessions, scans and
 /// subscribers. A call that waits checks the source every 20 ms. It then fails with `cancelled`, and
-/// `error::executed()` says whether it may have run. Later calls fail without being sent. Other threads go on using the
+/// `error::executed()` says whether it may have run. A blocking pop that has taken an element returns it instead, and
+/// waits at most `config::suspect_after` for that. Later calls fail without being sent. Other threads go on using the
 /// client.
 ///
 /// If scopes are nested, each of them can cancel. Create it as a local variable, and not in a coroutine.

@@ -256,9 +256,12 @@ class client {
 
     /// Closes all connections, for example after the network has changed; the next command connects again. Unfinished
     /// commands end as after any lost connection: they are repeated if that is safe, or fail with `connection_lost`.
-    /// Sessions fail in the same way, and subscribers report a gap.
+    /// Sessions fail in the same way, and subscribers report a gap. A blocking pop that has taken an element returns
+    /// it, if the reply arrives within `config::suspect_after`.
     void disconnect();
-    /// Fails all unfinished commands, and all later ones, with `client_closed`. May be called more than once.
+    /// Fails all unfinished commands, and all later ones, with `client_closed`. A blocking pop that has taken an
+    /// element returns it: close() waits at most `config::suspect_after` for such replies. May be called more than
+    /// once.
     void close();
 
   protected:

@@ -293,7 +293,7 @@ struct config {
     std::chrono::milliseconds exclusive_idle_timeout{60'000};
     /// A node is suspected if it has not answered its oldest command, and has sent nothing else, for this long. The
     /// client then asks the other nodes whether the node was replaced, and sends reads elsewhere. Detection takes up to
-    /// twice this time.
+    /// twice this time. It is also how long a blocking pop waits for its reply after a cancellation or close().
     /// URL: suspect_after
     std::chrono::milliseconds suspect_after{350};
     /// An asynchronous client sends a PING on a connection that has been idle for this long, and replaces the

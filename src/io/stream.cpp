@@ -153,6 +153,11 @@ std::string stream::own_address() const {
     return own.protocol().family() == AF_INET6 ? '[' + host + "]:" + port : host + ':' + port;
 }
 
+void stream::end_sending() noexcept {
+    if (tls_) tls_->end_sending();
+    system::shut_down_sending(fd_);
+}
+
 void stream::interrupt() noexcept {
     if (fd_ != -1) system::shut_down(fd_);
 }

@@ -128,6 +128,8 @@ class stream {
         socket_.async_wait(boost::asio::socket_base::wait_write, std::forward<Handler>(ready));
     }
 
+    /// Tells the peer that nothing more is written; reading goes on. A thread may be in read_blocking().
+    void end_sending() noexcept;
     /// Shuts down both directions, which wakes a thread in read_blocking(). The socket stays open until close().
     void interrupt() noexcept;
     /// Call this before close(), so that nothing more is sent. The peer may still read what it has received.

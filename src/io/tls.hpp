@@ -63,6 +63,8 @@ class tls_layer {
     [[nodiscard]] bool may_hold_more() const noexcept { return has_rest_ || socket_.has_unread() || read_failure_; }
 
     tls_progress shake_hands();
+    /// Sends close_notify, if it can do so without waiting. Reading goes on.
+    void end_sending() noexcept;
 
   private:
     friend class tls_context;

@@ -31,6 +31,9 @@ void tls_layer::deleter::operator()(ssl_st* /*s*/) const noexcept {}
 tls_progress tls_layer::shake_hands() {
     std::terminate();
 }
+void tls_layer::end_sending() noexcept {
+    std::terminate();
+}
 transfer tls_layer::read(std::span<char> /*into*/) noexcept {
     std::terminate();
 }

@@ -19,8 +19,9 @@ namespace valkeyxx::detail {
 /// the call the other.
 class cancel_ticket : public in_call_memory {
   public:
-    /// Ends the call with `errc::cancelled` if it is in progress. The handler is called from the event loop, never from
-    /// this function. Any thread may call it, but not while the call is being started.
+    /// Ends the call with `errc::cancelled` if it is in progress; a blocking pop may still get its element. The handler
+    /// is called from the event loop, never from this function. Any thread may call it, but not while the call is being
+    /// started.
     /// @param only_unnoticed  only if the call cannot have had an effect yet
     void cancel(bool only_unnoticed) noexcept;
     /// Whether cancel() was called, even if the call had ended by then.

@@ -48,8 +48,9 @@ struct client::state {
 
     void close() {
         {
-            const clients::engine::turn turn{*engine};
+            std::unique_lock lock{engine->mutex()};
             engine->close();
+            engine->turns().await_pops(lock);
         }
         if (const auto kept = extension.find(*engine)) kept->closed();
     }
@@ -161,12 +162,12 @@ struct client::state {
 
     [[gnu::always_inline]] void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request) {
         while (!waiters.wait_and_leave(lock, request, request.deadline())) {
-            const bool cancelled = clients::caller_cancelled();
+            const bool cancelled = clients::takes_cancellation(request);
             // A request that has waited for room gets more time if its command blocks.
             if (!cancelled && io::clock::now() < request.deadline() && !engine->inherited()) continue;
             engine->give_up(request, cancelled ? clients::giving_up::cancelled : clients::giving_up::expired);
-            engine->flush_soon();  // others may wait for its room
-            return;
+            if (!request.done()) engine->run_timers(io::clock::now());  // a pop goes on, and has a step to take
+            engine->flush_soon();                                       // others may wait for its room
         }
     }
 

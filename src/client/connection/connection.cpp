@@ -414,7 +414,7 @@ void connection::dial(dial_time when) noexcept try {
 
 void connection::on_due(io::time_point now) noexcept try {
     if (state_ == state::ready) {
-        liveness_.on_due(now);
+        if (!ending_.has_begun()) liveness_.on_due(now);
     } else if (state_ == state::not_dialled) {
         if (const auto& known = context_.tally(node_).refusal_of(sends_readonly())) {
             fail(error{known->why});
@@ -577,6 +577,7 @@ error connection::lost_by(std::error_code ec) noexcept {
 }
 
 void connection::ended(std::error_code ec) noexcept {
+    if (ending_.has_begun()) return ending_.finish();
     out_.count_written();
     // A write that has failed first has taken the reason from the socket, which then only reports an end.
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
@@ -695,6 +696,7 @@ void connection::shut_down() noexcept {
     out_.reset();
     limit_.leave_all();  // after out_.reset(), which returns the bytes of requests that were given up
     liveness_.reset();
+    ending_.reset();
     record_.reset();
     queue_.reset();
     if (!context_.closed()) context_.node_listener().ended(*this);

@@ -5,7 +5,7 @@
 // parts do the rest, and each resets its own state when the connection ends:
 //
 //   transport/   connection_socket waits for data; connector reaches the node
-//   lifecycle/   handshaker; liveness_check; connection_record reports the beginning and the end
+//   lifecycle/   handshaker; liveness_check; pop_ending; connection_record reports the beginning and the end
 //   sending/     request_queue holds requests that wait; request_writer writes special ones; send_buffer sends
 //   receiving/   reply_reader parses; push_dispatcher serves a listener; cache_tracking serves the cache
 //
@@ -32,6 +32,7 @@
 #include "client/connection/lifecycle/connection_record.hpp"
 #include "client/connection/lifecycle/handshaker.hpp"
 #include "client/connection/lifecycle/liveness_check.hpp"
+#include "client/connection/lifecycle/pop_ending.hpp"
 #include "client/connection/lifecycle/role_guard.hpp"
 #include "client/connection/plain_io.hpp"
 #include "client/connection/push_listener.hpp"
@@ -351,6 +352,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Closes the connection, with a reset if a write has no reply, and returns its requests to the engine, in order.
     /// The next submit() reconnects.
     void fail(const error& why, ended_by whom = ended_by::client) noexcept;
+    /// For cancellation, close() and disconnect(), which must not lose the element of a pop.
+    [[nodiscard]] pop_ending& ending() noexcept { return ending_; }
     /// Returns the requests that wait for the connection, so that they can go to other nodes. Those that are only for
     /// this node stay.
     void give_back(const error& why);
@@ -657,6 +660,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     request_writer writer_{*this, context_, liveness_, mux_, out_, queue_, record_, tracking_};
     handshaker handshake_{*this, context_, mux_, socket_, out_, writer_.transactions()};
     liveness_check liveness_{*this, context_, *this, mux_, out_, queue_, handshake_, pushes_};
+    pop_ending ending_{*this, context_, writer_.blocking(), in_, out_};
 };
 
 }  // namespace valkeyxx::clients

@@ -173,6 +173,7 @@ bool connection::read_held() {
 bool connection::end_direct_read(const io::transfer& got) {
     if (socket_.has_deferred_failure()) [[unlikely]] {
         const auto failure = socket_.take_deferred_failure();
+        if (ending_.has_begun() && !received(got.bytes)) return true;  // it has read the reply to the pop
         fail(failure.why, failure.whom);
     } else if (!got) [[unlikely]] {
         ended(got.failure);
@@ -293,12 +294,14 @@ inline void connection::take(reply_view reply) {
 
 void connection::blocking_reply(request* whose, reply_view reply) {
     liveness_.end_block();
-    if (whose == nullptr || !reply.is_null()) {
+    const bool is_in_vain = reply.is_null() || (reply.is_error() && ending_.has_begun());
+    if (whose == nullptr || !is_in_vain) {
         std::vector<resp::node> room;
         answer(whose, whose != nullptr && whose->wire.blocking ? whose->wire.blocking->result_in(reply, room) : reply);
-        return;
+        return ending_.finish();
     }
     limit_.leave(whose->wire_size());
+    if (ending_.has_begun()) return ending_.answered_in_vain(*whose, reply);
     context_.request_listener().blocked_in_vain(*whose, reply);
 }
 
@@ -509,6 +512,7 @@ void connection::refuse_reply() {
     }
     if (entry.kind() == protocol::entry_kind::exec)
         writer_.transactions().exec_reply({});  // EXEC has run: its errors are short
+    if (entry.kind() == protocol::entry_kind::blocking) ending_.finish();
 }
 
 }  // namespace valkeyxx::clients

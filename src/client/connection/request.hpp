@@ -180,7 +180,8 @@ class request : public timed,
         std::uint32_t left_ms = 0;        ///< until its deadline, when it was written after a wait
         std::uint16_t failed_probes = 0;  ///< the count of its node when it began to wait: see retry_queue
         wait_reason reason = wait_reason::none;
-        bool has_run = false;  ///< it has had a reply, and has waited for replicas
+        bool has_run : 1 = false;       ///< it has had a reply, and has waited for replicas
+        bool is_cancelled : 1 = false;  ///< but it waits for the element that it may have taken: see pop_ending
     };
 
     /// For the observer.

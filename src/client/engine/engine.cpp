@@ -244,6 +244,7 @@ void engine::close() noexcept {
     turns_.stop();
     nodes_.clear();
     turns_.output().queue().clear();
+    exclusive_.look_at_pops();
 }
 
 // This is the only thread in the child. Data that another thread may have been changing is not used again. Members that

@@ -152,7 +152,7 @@ class engine final : public connection_context {
     bool refuse_argument(request& r, std::string why) {
         return refuse_started(r, {errc::invalid_argument, std::move(why)});
     }
-    /// Ends a request in progress, wherever it is.
+    /// Ends a request in progress, wherever it is. A cancelled pop may end later: see give_up_request().
     void give_up(request& r, giving_up why) noexcept { give_up_request(*this, r, why); }
     void expire(request& r) noexcept { give_up(r, giving_up::expired); }
     /// The same if there is no memory for its next step. @param ran  whether its earlier attempts may have run
@@ -206,7 +206,8 @@ class engine final : public connection_context {
     void decide_layout(const detail::server_kind& servers);
     /// The calls that have waited go on.
     void go_on_in_layout() noexcept;
-    /// Ends every request with `client_closed` and refuses new ones.
+    /// Ends every request with `client_closed` and refuses new ones. Pops that were sent may end later, and with their
+    /// elements: see turn_runner::await_pops().
     void close() noexcept;
     /// The error for requests to a closed client.
     [[nodiscard]] error end_reason() const noexcept;

@@ -64,6 +64,8 @@ bool has_ended(int socket) noexcept;
 bool may_have_ended(int socket) noexcept;
 /// Ends both directions, and the waits of the event loop for this socket.
 void shut_down(int socket) noexcept;
+/// Ends only the direction to the peer, after what was written.
+void shut_down_sending(int socket) noexcept;
 /// Discards what the peer has not acknowledged, and sends a reset: at once, or when the socket is closed.
 void reset_connection(int socket) noexcept;
 

@@ -179,6 +179,10 @@ tls_progress tls_layer::refusal() {
 
 tls_layer::~tls_layer() {
     if (!ready_ && resumption_) resumption_->abandoned();
+    end_sending();
+}
+
+void tls_layer::end_sending() noexcept {
     if (!ready_ || broken_ || read_failure_) return;
     ERR_clear_error();
     static_cast<void>(SSL_shutdown(session_.get()));  // the connection ends in any case

@@ -82,7 +82,7 @@ struct cancelling : ::testing::Test {
 
 TEST_F(cancelling, ends_each_kind_of_call_while_the_server_hangs) {
     c.connect();
-    server.hang_primary("n");
+    server.hang_primary("n");  // The pops are not sent, since their connections do not become ready.
     int kind = 0;
     for (const auto& call : each_kind_of_call()) {
         const error why = failure_of(while_waiting{}, call);

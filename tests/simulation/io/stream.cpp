@@ -81,6 +81,10 @@ void stream::await_writable(handler ready) {
     link_->await_writable(by_loop(writable_));
 }
 
+void stream::end_sending() noexcept {
+    link_->end_sending_by_client();
+}
+
 void stream::interrupt() noexcept {
     if (link_) link_->close_by_client();
 }

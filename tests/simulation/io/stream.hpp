@@ -85,6 +85,7 @@ class stream {
         await_writable(std::forward<Handler>(ready));
     }
 
+    void end_sending() noexcept;
     void interrupt() noexcept;
     void reset() const noexcept;
     void close() noexcept;

@@ -44,6 +44,15 @@ class failed_call {
         return !has_run_too_early(*run);
     }
 
+    /// It was cancelled or closed on a healthy connection, and the server has given it an element all the same.
+    [[nodiscard]] bool has_lost_element() const {
+        const bool was_ended = call_.failed_with(errc::cancelled) || call_.failed_with(errc::client_closed);
+        const sighting* const run = call_.last_run();
+        if (!call_.blocks() || !was_ended || confirmations_ != 0 || run == nullptr) return false;
+        if (stage_.plan.round_trip() >= settings().suspect_after) return false;
+        return stage_.history.during(set_of(run->by->index()), began_, std::max(ended_, run->when)) == 0;
+    }
+
     /// Why it would have failed without a fault, too.
     [[nodiscard]] std::optional<excuse> own_reason() const {
         const bool was_cancelled = call_.options.cancelled_after && call_.failed_with(errc::cancelled);
@@ -231,6 +240,8 @@ bool judge_failure(stage& s, const call_record& r) {
     const failed_call failed{s, r};
     if (failed.reply_was_there()) {
         s.violates(symptom::reply_dropped, r, "its whole reply was in the socket");
+    } else if (failed.has_lost_element()) {
+        s.violates(symptom::element_lost, r, "it was given up, and has lost its element");
     } else if (const auto why = failed.own_reason()) {
         s.found.except(*why);
         return false;

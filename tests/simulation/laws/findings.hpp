@@ -16,6 +16,7 @@ enum class symptom : std::uint8_t {
     // Calm.
     failed,
     reply_dropped,
+    element_lost,
     message_lost,
     // Order.
     out_of_order,

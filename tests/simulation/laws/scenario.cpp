@@ -158,7 +158,6 @@ void draw_callers(scenario& s, dice& random) {
                               &o.exactly_once, &o.repeatable, &o.no_retry, &o.cancelled, &o.target, &o.module}) {
         if (random.percent(35)) *option = random.between(5, 60);
     }
-    if (s.synchronous) o.cancelled = 0;
     s.longest_burst = random.between<std::size_t>(2, s.synchronous ? 4 : random.percent(80) ? 30 : 150);
     if (random.percent(20)) {
         s.usual_limit = std::chrono::ceil<milliseconds>(s.round_trip() * random.between(10, 25)) + 50ms;

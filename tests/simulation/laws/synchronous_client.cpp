@@ -5,6 +5,7 @@
 #include "laws/tested_client.hpp"
 #include "machine/machine.hpp"
 
+#include <valkeyxx/cancel.hpp>
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/command_monitor.hpp>
 #include <valkeyxx/session.hpp>
@@ -65,12 +66,19 @@ class synchronous_session final : public tested_session {
     session session_;
 };
 
+struct stop_at {
+    [[nodiscard]] bool stop_requested() const noexcept { return scheduler::now() >= when; }
+
+    time_point when;
+};
+
 class synchronous_client final : public tested_client {
   public:
     explicit synchronous_client(config settings) : client_{std::move(settings)} {}
 
     void start(const command<value>& c, on_result<value> done) override { done(client_.try_execute(c)); }
-    void start(const command<value>& c, duration /*cancel_after*/, on_result<value> done) override {
+    void start(const command<value>& c, duration cancel_after, on_result<value> done) override {
+        const cancel_scope scope{stop_at{scheduler::now() + cancel_after}};
         start(c, std::move(done));
     }
     void start(const transaction& t, on_result<pipeline_result> done) override { done(client_.try_execute(t)); }

@@ -40,7 +40,6 @@ class tested_subscriber {
 class tested_client : public tested_session {
   public:
     using tested_session::start;
-    /// Only an asynchronous client cancels.
     virtual void start(const command<value>& c, duration cancel_after, on_result<value> done) = 0;
     virtual void start(const command<value>& c, const target& to, on_result<value> done) = 0;
     virtual void start(const pipeline& batch, on_result<pipeline_result> done) = 0;

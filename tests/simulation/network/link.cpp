@@ -104,6 +104,11 @@ void link::await_writable(waiter ready) {
     if (down_.ended || !client_open_ || room() != 0) wake(writable_);
 }
 
+void link::end_sending_by_client() noexcept {
+    net_.observed().add(fingerprint::event::close, number_);
+    send_end(up_);
+}
+
 void link::close_by_client() noexcept {
     if (!client_open_) return;
     client_open_ = false;

@@ -37,6 +37,8 @@ class link final : public std::enable_shared_from_this<link> {
     void wait_readable_until(time_point deadline);
     /// After these times the kernel ends a dead connection, if network::settings::kernel_timeouts is set. 0: never.
     void set_timeouts(duration keepalive, duration unacknowledged) noexcept;
+    /// The client can still read.
+    void end_sending_by_client() noexcept;
     void close_by_client() noexcept;
     /// The same, but the client's kernel sends nothing again. What is under way, or was held up on the way, arrives.
     void reset_by_client() noexcept;
@@ -54,7 +56,7 @@ class link final : public std::enable_shared_from_this<link> {
     /// Bytes that the process has, or could have, and has not dealt with.
     [[nodiscard]] std::size_t unanswered() const noexcept { return up_.arrived.size() + session_.unread.size(); }
     [[nodiscard]] bool ended_by_server() const noexcept { return down_.ended; }
-    /// The client has closed, and everything it sent before has arrived.
+    /// The client has closed, or ended its sending side, and everything it sent before has arrived.
     [[nodiscard]] bool ended_by_client() const noexcept { return up_.ended; }
     server_session& state() noexcept { return session_; }
     [[nodiscard]] const server_session& state() const noexcept { return session_; }

@@ -20,6 +20,13 @@ inline void allow_cancelling(waiter& w) noexcept {
     w.leave_if(innermost_scope != nullptr ? this_thread_cancelled : nullptr);
 }
 
+/// Whether a scope has ended the wait of `w`. It does not end further ones, in which pops wait for their elements.
+[[nodiscard]] inline bool takes_cancellation(waiter& w) noexcept {
+    if (!w.may_be_cancelled() || !caller_cancelled()) return false;
+    w.leave_if(nullptr);
+    return true;
+}
+
 /// For a call that has sent nothing.
 [[nodiscard]] inline error cancelled_by_scope() noexcept {
     return base::brief_error(errc::cancelled, "cancelled by a cancel_scope of this thread");

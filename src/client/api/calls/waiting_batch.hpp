@@ -21,8 +21,9 @@ class waiting_batch final : public detail::batch::owner, public waiter {
     void wait(std::unique_lock<std::mutex>& lock) {
         allow_cancelling(*this);
         while (!leader_follower_.wait(lock, *this, batch_.deadline())) {
-            if (caller_cancelled() && !engine_.inherited()) {
+            if (takes_cancellation(*this) && !engine_.inherited()) {
                 batch_.cancel();
+                if (!done()) engine_.run_timers(io::clock::now());  // a pop goes on, and has a step to take
             } else {
                 batch_.expire(io::clock::now());
             }

@@ -293,7 +293,7 @@ void liveness_check::close() {
 }
 
 void liveness_check::look_for_recovery() {
-    if (life_.recovers()) recovered();
+    if (life_.recovers() && !context_.closed()) recovered();
 }
 
 // Attempts to connect that have failed during the silence say nothing any more.

@@ -7,7 +7,7 @@
 namespace valkeyxx::clients {
 
 void blocking_writer::write(request& r, bool asking) {
-    const auto now = io::clock::now();
+    const auto now = written_at_ = io::clock::now();
     if (!r.wire.blocking) {
         r.position = out_.add(r, r.bytes(), protocol::entry_kind::blocking);
         life_.begin_block({.position = r.position, .until = std::nullopt, .wake_at = std::nullopt}, now);

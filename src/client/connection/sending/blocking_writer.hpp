@@ -19,15 +19,17 @@ class blocking_writer {
     /// @param asking  ASKING has been written, and each further command needs another one
     void write(request& r, bool asking);
     void last_id_reply(reply_view reply);
+    /// The command that blocks and is in flight; nullptr: there is none, or it was given up.
+    [[nodiscard]] request* in_flight() const noexcept;
+    /// When that command was written.
+    [[nodiscard]] io::time_point written_at() const noexcept { return written_at_; }
 
   private:
-    // The command that blocks and is in flight; nullptr: there is none, or it was given up.
-    [[nodiscard]] request* in_flight() const noexcept;
-
     connection& owner_;
     liveness_check& life_;
     const protocol::multiplexer<request>& mux_;
     send_buffer& out_;
+    io::time_point written_at_{};
 };
 
 }  // namespace valkeyxx::clients

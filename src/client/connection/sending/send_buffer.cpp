@@ -216,6 +216,13 @@ void send_buffer::set_abandoned(std::size_t bytes) noexcept {
     abandoned_ = bytes;
 }
 
+void send_buffer::end_sending() noexcept {
+    count_written();
+    socket_.stream().end_sending();
+    unwritable_ = std::make_error_code(std::errc::broken_pipe);
+    writing_ = true;
+}
+
 void send_buffer::reset() noexcept {
     assert(mux_.unwritten() == 0);
     if (is_being_written()) std::exchange(unlocked_, nullptr)->detach();

@@ -111,6 +111,8 @@ class send_buffer {
     void abandon(std::size_t bytes) noexcept { set_abandoned(abandoned_ + bytes); }
 
     /// The connection has ended. Requires count_written() before its socket was closed.
+    /// Shuts down the sending side of the connection. What is added later is not sent.
+    void end_sending() noexcept;
     void reset() noexcept;
 
   private:

@@ -481,6 +481,18 @@ void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) con
     }
 }
 
+// `use` may close the connection, which removes it from `members`. A closed client adds none.
+template <class Use>
+void exclusive_pool::for_each_closing(Use use) {
+    for (auto& [place, h] : pools_) {
+        for (auto left = h.members.size(); left-- != 0;) {
+            if (left >= h.members.size()) continue;
+            const auto on = h.members[left].on;
+            use(*on);
+        }
+    }
+}
+
 void exclusive_pool::close(const error& why) {
     timer_queue::remove(*this);
     for (auto& [place, h] : pools_) {
@@ -489,12 +501,25 @@ void exclusive_pool::close(const error& why) {
             h.queue.pop_front();
             engine_.fail(r, why, executed::no);
         }
-        for (auto left = h.members.size(); left-- != 0;) {
-            if (left >= h.members.size()) continue;
-            const auto on = h.members[left].on;
-            on->fail(why);  // this removes it from `members`
-        }
     }
+    for_each_closing([&why](connection& c) {
+        if (!c.ending().begin(why)) c.fail(why);
+    });
+}
+
+bool exclusive_pool::has_ending_pops() const noexcept {
+    return std::ranges::any_of(pools_, [](const auto& of_node) {
+        return std::ranges::any_of(of_node.second.members, [](const member& s) { return s.on->ending().has_begun(); });
+    });
+}
+
+void exclusive_pool::look_at_pops() noexcept {
+    for_each_closing([](connection& c) { c.ending().look(io::clock::now()); });
+}
+
+void exclusive_pool::abandon_pops() noexcept {
+    look_at_pops();
+    for_each_closing([](connection& c) { c.ending().finish(); });
 }
 
 }  // namespace valkeyxx::clients

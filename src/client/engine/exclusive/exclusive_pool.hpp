@@ -77,8 +77,14 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     }
     /// Adds all connections, including those that are being opened.
     void collect(std::vector<std::shared_ptr<connection>>& into) const;
-    /// Fails all requests and closes all connections.
+    /// Fails all requests and closes all connections. Those on which a pop was sent end later: see pop_ending.
     void close(const error& why);
+    // For those, after close().
+    [[nodiscard]] bool has_ending_pops() const noexcept;
+    /// Does their work without the event loop.
+    void look_at_pops() noexcept;
+    /// Reads what has arrived, and closes them now.
+    void abandon_pops() noexcept;
 
   private:
     struct member {
@@ -114,6 +120,8 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     [[nodiscard]] io::time_point end_of(const member& idle) const noexcept;
     void send_back(node_pool& h, const error& why);
     void send_back_moved();
+    template <class Use>
+    void for_each_closing(Use use);
     static void drop_ended(node_pool& h, connection::purpose what = connection::purpose::calls);
     // False: the session is still open, and needs another connection.
     [[nodiscard]] bool send_in_session(request& r, routing::node_id node, bool asking);

@@ -112,6 +112,7 @@ void disconnect_all(engine& e) {
     const error why{errc::connection_lost, "dropped by disconnect()"};
     for (const auto& c : all) {
         if (!c->ready() && !c->connecting()) continue;
+        if (c->ending().begin(why, connection::ended_by::user)) continue;
         c->fail(why, connection::ended_by::user);
         // Asks the sentinel again, since its announcements were missed meanwhile.
         if (!e.closed() && e.updater().asks(c->node())) e.updater().gone(c->node());

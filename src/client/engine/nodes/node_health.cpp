@@ -284,7 +284,7 @@ void node_health::shared_ended(const connection& c) noexcept {
 }
 
 void node_health::large_reply(const connection& c) noexcept {
-    engine_.apart().transfers().note_reply(c);
+    if (!engine_.closed()) engine_.apart().transfers().note_reply(c);
 }
 
 void node_health::pushed(const connection& c, reply_view push) {

@@ -12,6 +12,11 @@
 namespace valkeyxx::clients {
 namespace {
 
+// Why an exclusive connection ends.
+error command_was_cancelled() noexcept {
+    return base::brief_error(errc::client_closed, "its command was cancelled");
+}
+
 // A command may have less time than a healthy node sometimes needs. That says nothing about the connection before other
 // commands would time out, too.
 io::time_point doubtful_from(const engine& e, const request& r) noexcept {
@@ -99,6 +104,11 @@ void give_up_queued(engine& e, request& r, giving_up why) {
 // @param may_have_run  is also valid if this throws
 void give_up_written(engine& e, request& r, giving_up why, bool& may_have_run) {
     connection& on = *r.wire.on;
+    const bool cancels_pop = why == giving_up::cancelled && features::is_blocking_pop(r.facts());
+    if (cancels_pop && on.ending().begin(command_was_cancelled())) {
+        r.waited.is_cancelled = true;
+        return;
+    }
     const bool is_sent = on.has_sent(r);
     routing::overdue_request state{.stage = is_sent ? routing::last_stage::at_server : routing::last_stage::sending,
                                    .is_behind_silence = on.delays_write()};
@@ -107,7 +117,8 @@ void give_up_written(engine& e, request& r, giving_up why, bool& may_have_run) {
         may_have_run = true;
         e.gate().timed_out(on, r);
     }
-    state.may_have_run = may_have_run = detach(r);
+    // The rest of a pop that was partly sent is dropped with its connection.
+    state.may_have_run = may_have_run = detach(r) && (is_sent || !cancels_pop);
     if (may_have_run) {
         e.order().given_up(r);
         if (r.is_confirmed()) hooks::in_doubt(e, r, &on);
@@ -129,7 +140,7 @@ void leave_connection(engine& e, connection& on, const request& r, giving_up why
     }
     if (why == giving_up::cancelled) {
         // The caller wanted this, so it says nothing about the node.
-        if (on.has_one_user()) on.fail(base::brief_error(errc::client_closed, "its command was cancelled"));
+        if (on.has_one_user()) on.fail(command_was_cancelled());
         return;
     }
     const auto doubtful = doubtful_from(e, r);

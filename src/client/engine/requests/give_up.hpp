@@ -7,7 +7,8 @@
 
 namespace valkeyxx::clients {
 
-/// Ends a request in progress with `timed_out` or `cancelled`. If its reply still arrives, it is discarded.
+/// Ends a request in progress with `timed_out` or `cancelled`. If its reply still arrives, it is discarded. Only
+/// a cancelled pop that was sent goes on for a moment, and may still get its element: see pop_ending.
 void give_up_request(engine& e, request& r, giving_up why) noexcept;
 
 /// For a request that is sent for several calls, and goes on for the others: the error of one that is given up.

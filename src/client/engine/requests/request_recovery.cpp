@@ -380,10 +380,11 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
 }
 
 void request_recovery::lost(request& r, const routing::loss& how, const connection_end& end) {
-    if (engine_.closed()) {
-        engine_.fail(r, error{errc::client_closed, "the client was closed before the reply arrived"},
-                     how.sent ? executed::unknown : executed::no);
-        return;
+    if (r.waited.is_cancelled || engine_.closed()) {
+        const error why = r.waited.is_cancelled
+                              ? base::brief_error(errc::cancelled, "cancelled")
+                              : error{errc::client_closed, "the client was closed before the reply arrived"};
+        return engine_.fail(r, why, how.sent ? executed::unknown : executed::no);
     }
     if (r.order.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
     if (r.is_question() && how.sent && end.by_server && end.node != routing::no_node)

@@ -45,6 +45,7 @@ class waiter : public boost::intrusive::list_base_hook<boost::intrusive::tag<asl
     /// The thread asks this function every `check_interval` while it waits, and stops if it returns true. nullptr: it
     /// waits until its deadline. Has no effect on leader_follower::leave_to_thread().
     void leave_if(bool (*cancelled)() noexcept) noexcept { cancelled_ = cancelled; }
+    [[nodiscard]] bool may_be_cancelled() const noexcept { return cancelled_ != nullptr; }
 
     static constexpr std::chrono::milliseconds check_interval{20};
 

@@ -8,6 +8,7 @@
 
 #include "client/engine/engine.hpp"
 #include "io/context.hpp"
+#include "io/event.hpp"
 
 #include <valkeyxx/detail/prefetch.hpp>
 
@@ -21,6 +22,8 @@ constexpr int rounds_of_refusals = 64;
 // Completions that only get cached replies run without a look at the network, which costs more than several of them.
 constexpr int rounds_of_hits = 64;
 constexpr std::chrono::milliseconds time_for_hits{1};
+
+constexpr std::chrono::milliseconds between_looks_at_pops{1};
 
 // How many calls of run_completions() are in progress in this thread, for all clients together.
 thread_local constinit int completing_rounds = 0;
@@ -219,7 +222,7 @@ void turn_runner::end_turn(std::unique_lock<std::mutex>& lock, flush when) noexc
             last_hit_ - hit_before_turn < time_for_hits)
             ++most_rounds;
     }
-    if (!engine_.closed()) arm_timer();
+    engine_.closed() ? keep_timer_for_pops() : arm_timer();
 }
 
 void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
@@ -272,11 +275,24 @@ void turn_runner::take_back_completions() noexcept {
     }
 }
 
+// The event loop may be stopped, or this may be its thread. So this thread reads the connections, too.
+void turn_runner::await_pops(std::unique_lock<std::mutex>& lock) noexcept {
+    end_turn(lock);
+    if (engine_.inherited() || completing_anywhere()) return;
+    while (engine_.exclusive().has_ending_pops()) {
+        lock.unlock();
+        io::event{}.wait_until(io::clock::now() + between_looks_at_pops);
+        lock.lock();
+        engine_.exclusive().look_at_pops();
+        end_turn(lock);
+    }
+}
+
 void turn_runner::close_and_tell() {
     std::unique_lock lock{engine_.mutex()};
     take_back_completions();
     engine_.close();
-    end_turn(lock);
+    await_pops(lock);
     if (completing_anywhere()) return;
     // Not for completions that begin later: they may start commands, which are refused, and do so forever.
     completed_.wait(lock, [this, last = rounds_] {
@@ -289,7 +305,8 @@ void turn_runner::leave_loop() {
     take_back_completions();
     engine_.close();
     is_last_ = true;
-    end_turn(lock);
+    if (completing_anywhere() && !engine_.inherited()) engine_.exclusive().abandon_pops();
+    await_pops(lock);
     while (!completing_.empty() && !completing_here()) {
         completed_.wait(lock, [this] { return completing_.empty() || !completions_.empty(); });
         end_turn(lock);
@@ -333,7 +350,14 @@ void turn_runner::stop() noexcept {
         timer_queue::remove(p);
         p.on_due(io::clock::now());
     }
-    if (timer_) timer_->cancel();
+    keep_timer_for_pops();
+}
+
+// A timer of a closed client must not keep the event loop running.
+void turn_runner::keep_timer_for_pops() noexcept {
+    if (!has_loop()) return;
+    if (engine_.exclusive().has_ending_pops()) return arm_timer();
+    timer_->cancel();
 }
 
 void turn_runner::inherit() noexcept {

@@ -80,14 +80,18 @@ class turn_runner {
     /// ends the program. The caller does not hold the lock.
     void leave_to_loop(std::exception_ptr why) noexcept;
 
-    /// The client is being closed: ends all pauses, and stops the timer.
+    /// The client is being closed: ends all pauses, and stops the timer unless pops need it.
     void stop() noexcept;
+    /// Ends the turn that has closed the engine, and waits until the pops that were sent have ended. A completion of
+    /// any client does not wait: it leaves them to the event loop, or to their own threads.
+    void await_pops(std::unique_lock<std::mutex>& lock) noexcept;
     /// Closes the engine, and runs all completions. When it returns, the completions that were running have returned,
     /// too. But if a completion of any client calls it, it does not wait for other threads, since they may be waiting
     /// for this one. The caller does not hold the lock.
     void close_and_tell();
     /// For the client's destructor; the event loop may be destroyed afterwards and is not used any more. Like
     /// close_and_tell(), but also runs completions that are added meanwhile. A subscriber can still call the engine.
+    /// If a completion calls it, pops end without a wait for their replies.
     void leave_loop();
     /// In a forked child: the completions belong to the parent, and so does the event loop.
     void inherit() noexcept;
@@ -121,6 +125,7 @@ class turn_runner {
     void post_flush() noexcept;
     void post_turn() noexcept;
     void arm_timer() noexcept;
+    void keep_timer_for_pops() noexcept;
     // False: the engine belongs to the parent process, or leave_loop() has been called.
     [[nodiscard]] bool has_loop() const noexcept;
 

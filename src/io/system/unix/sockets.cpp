@@ -89,6 +89,10 @@ void shut_down(int socket) noexcept {
     ::shutdown(socket, SHUT_RDWR);
 }
 
+void shut_down_sending(int socket) noexcept {
+    ::shutdown(socket, SHUT_WR);
+}
+
 void reset_connection(int socket) noexcept {
     const linger none{.l_onoff = 1, .l_linger = 0};
     static_cast<void>(::setsockopt(socket, SOL_SOCKET, SO_LINGER, &none, sizeof none));

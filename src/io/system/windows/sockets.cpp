@@ -142,6 +142,10 @@ void shut_down(int socket) noexcept {
     ::CancelIoEx(reinterpret_cast<HANDLE>(handle_of(socket)), nullptr);  // fails if nothing waits
 }
 
+void shut_down_sending(int socket) noexcept {
+    ::shutdown(handle_of(socket), SD_SEND);
+}
+
 void reset_connection(int socket) noexcept {
     const linger none{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(handle_of(socket), SOL_SOCKET, SO_LINGER, reinterpret_cast<const char*>(&none), sizeof none);
