@@ -58,7 +58,7 @@ struct ended_pop : cancellation {
             end(worker, job);
             turn_until("the pop", [&] { return job.over(); });
             ASSERT_TRUE(*job.outcome) << job.outcome->error();
-            EXPECT_FALSE((*job.outcome)->is_null());
+            EXPECT_FALSE((*job.outcome)->view().is_null());
         }
     }
 };

@@ -6,6 +6,8 @@
 
 #include "machine/work.hpp"
 
+#include <valkeyxx/cancel.hpp>
+
 namespace valkeyxx::simulation {
 
 void wakeup::sleep_until(time_point deadline) {
@@ -38,6 +40,7 @@ void machine::freeze(duration length) noexcept {
 void machine::pause_until(time_point deadline) {
     assert(running_ != nullptr && "only a simulated thread can wait");
     if (deadline != time_point::max()) wake_at(deadline, *running_);
+    const cancel_shield own_scopes;  // They are thread_local, and so would apply to the other simulated threads.
     running_->fiber_.pause();
 }
 
