@@ -105,7 +105,6 @@ struct subscriber_stats {
     std::size_t queued = 0;         ///< messages in the queue
     std::size_t subscriptions = 0;  ///< requested channels and patterns
     std::size_t live = 0;           ///< subscriptions that the servers have confirmed and that are active
-    std::uint64_t duplicates = 0;   ///< messages that were left out, since the previous node had just sent the same
 };
 
 }  // namespace valkeyxx

@@ -88,7 +88,7 @@ std::size_t elements_of_ranking(vk::client& client) {
     return client.execute(vk::raw("ZRANGE", "load:ranking", "0", "-1", "WITHSCORES")).size();
 }
 
-/// Publishes rising numbers and receives them. Messages may be lost in an outage, but never repeated.
+/// Publishes rising numbers and receives them. Messages may be lost in an outage, but no node repeats one.
 class news {
   public:
     news(const std::string& url, tally& received) : client_{url}, feed_{client_.subscriber()}, received_{received} {
@@ -100,10 +100,10 @@ class news {
         // PUBLISH cannot be repeated, so it fails if its connection breaks.
         static_cast<void>(client_.try_execute(cmd::publish("load:news", std::to_string(++sent_))));
         while (const auto message = feed_.next_message(200ms)) {
-            require(numbers_.insert(std::stoll(message->payload)).second,
-                    "message " + message->payload + " came twice");
+            const std::int64_t number = std::stoll(message->payload);
+            require(numbers_.emplace(number, message->node).second, "message " + message->payload + " came twice");
             received_.succeeded();
-            if (numbers_.contains(sent_)) break;
+            if (number == sent_) break;
         }
     }
 
@@ -112,7 +112,7 @@ class news {
     vk::subscriber feed_;
     tally& received_;
     std::int64_t sent_ = 0;
-    std::set<std::int64_t> numbers_;
+    std::set<std::pair<std::int64_t, vk::endpoint>> numbers_;
 };
 
 struct part {

@@ -102,7 +102,6 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     /// more.
     void ask_anew() noexcept { shut_out_.reset(); }
     void count_gap() noexcept { ++stats_.gaps; }
-    void count_duplicate() noexcept { ++stats_.duplicates; }
     /// A connection has answered a PING, or has been made.
     void answered();
     /// No more messages will arrive.

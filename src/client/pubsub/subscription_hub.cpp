@@ -203,7 +203,6 @@ connection* subscription_hub::only_connection() const noexcept {
 // --- called by the engine --------------------------------------------------------------------------------------------
 
 void subscription_hub::map_changed() noexcept {
-    ++maps_;
     subscriptions_.set_one_server(engine_.one_shard());
     subscriptions_.topology_changed();
     settle();
@@ -310,11 +309,7 @@ void subscription_hub::perform(const subscriptions::step& s) {
         case act::unsubscribe: {
             std::vector<std::string_view> names;
             names.reserve(s.items.size());
-            for (const item_id item : s.items) {
-                names.push_back(subscriptions_.name(item));
-                // What a former primary has delivered so far, its successor has published already or never will.
-                if (s.what == act::subscribe && subscriptions_.has_former(item)) audiences_[item].echoes.forget();
-            }
+            for (const item_id item : s.items) names.push_back(subscriptions_.name(item));
             links_.at(s.node)->say(s.what == act::subscribe, s.kind, names);
             break;
         }
@@ -387,7 +382,6 @@ void subscription_hub::tell(const subscriptions::notice& n) noexcept {
     audience& to = audiences_[n.item];
     if (n.what == message_kind::unsubscribed) {
         said_goodbye(to, n.kind, n.name);
-        to.echoes = {};
         if (last_item_ == n.item) last_item_ = subscriptions::no_item;
         return;
     }
@@ -470,16 +464,6 @@ void subscription_hub::shut_out(const error& why) noexcept {
     for (subscriber_queue* const f : subscribers_) f->shut_out(why);
 }
 
-bool subscription_hub::is_echo(audience& to, channel_kind kind, const subscription_link& by, std::uint64_t print) {
-    const bool same_source = to.echoes.source() == by.node();
-    const bool echo = to.echoes.is_echo(by.node(), print, by.heard());
-    if (kind == channel_kind::shard && (!same_source || to.map != maps_)) [[unlikely]] {
-        to.echoes.heard_by(engine_.router().shard_with(by.node()));
-        to.map = maps_;
-    }
-    return echo;
-}
-
 void subscription_hub::message(const subscription_link& by, channel_kind kind, std::string_view name,
                                std::string_view channel, std::string_view payload) {
     // Nearly always, this is the same item as for the previous message.
@@ -491,21 +475,9 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
     const item_id item = last_item_;
     if (!subscriptions_.takes(item, by.node())) return;
     const auto goes = subscriptions_.delivery_of(item, by.node(), channel, engine_.router());
-    audience& to = audiences_[item];
-    const auto gets_it = [&](const member& m) { return (m.once && goes.once) || (m.everywhere && goes.everywhere); };
-    if (goes.may_be_echo) {
-        const bool one_channel = kind != channel_kind::pattern;
-        const auto print = protocol::echo_filter::print_of(one_channel ? std::string_view{} : channel, payload);
-        if (is_echo(to, kind, by, print)) [[unlikely]] {
-            for (const member& m : to.members) {
-                if (gets_it(m)) m.who->count_duplicate();
-            }
-            return;
-        }
-    }
     const std::string_view pattern = kind == channel_kind::pattern ? name : std::string_view{};
-    for (const member& m : to.members) {
-        if (!gets_it(m)) continue;
+    for (const member& m : audiences_[item].members) {
+        if (!(m.once && goes.once) && !(m.everywhere && goes.everywhere)) continue;
         m.who->accept(kind, channel, pattern, payload, by.on()->at(), {item, by.sure_since()}, m.how.handler);
     }
     if (!failed_.empty()) [[unlikely]]

@@ -17,7 +17,6 @@
 #include "client/pubsub/subscription_hubs.hpp"
 #include "client/pubsub/subscription_link.hpp"
 #include "features/pubsub/subscriptions.hpp"
-#include "protocol/echo_filter.hpp"
 
 namespace valkeyxx::clients {
 
@@ -112,8 +111,6 @@ class subscription_hub final : public message_source, private timed {
         std::vector<member> members = {};
         std::vector<leaver> leaving = {};  // these wait for the confirmation of the unsubscription
         std::optional<features::subscriptions::notice> refusal = {};  // the last one, until the subscription is live
-        protocol::echo_filter echoes = {};
-        std::uint32_t map = 0;  // number of the topology from which the shard in `echoes` was taken
     };
 
     // Runs work for links and topology changes. If there is no memory for it, all links are closed soon, and all
@@ -131,7 +128,6 @@ class subscription_hub final : public message_source, private timed {
     void begin_anew() noexcept;
     void settle_once();
     [[nodiscard]] valkeyxx::message event_of(const features::subscriptions::notice& n) const;
-    [[nodiscard]] bool is_echo(audience& to, channel_kind kind, const subscription_link& by, std::uint64_t print);
     void perform(const features::subscriptions::step& s);
     void check(routing::node_id node);
     void tell(const features::subscriptions::notice& n) noexcept;
@@ -154,7 +150,6 @@ class subscription_hub final : public message_source, private timed {
     std::vector<subscriber_queue*> failed_;
     std::optional<error> last_problem_;
     item_id last_item_ = features::subscriptions::no_item;  // the item of the last message
-    std::uint32_t maps_ = 1;
     std::size_t pauses_ = 0;  // that have ended
     bool settling_ = false;
     bool again_ = false;

@@ -67,7 +67,6 @@ void subscription_link::resume() {
 
 void subscription_link::on_ready() noexcept {
     state_ = state::ready;
-    heard_ = io::clock::now();
     hub_.ready(*this);
 }
 
@@ -78,7 +77,6 @@ void subscription_link::on_lost(const error& why) noexcept {
 }
 
 void subscription_link::on_life() noexcept {
-    heard_ = io::clock::now();
     silent_ = false;
 }
 

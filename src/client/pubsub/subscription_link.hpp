@@ -28,8 +28,6 @@ class subscription_link final : private push_listener {
     [[nodiscard]] bool ready() const noexcept { return state_ == state::ready; }
     [[nodiscard]] bool opening() const noexcept { return state_ == state::opening; }
     [[nodiscard]] bool well() const noexcept { return ready() && !connection_->suspected(); }
-    /// When data last arrived.
-    [[nodiscard]] io::time_point heard() const noexcept { return heard_; }
     /// Messages that arrive now were sent after this time. A copy of subscriptions::sure_since(), which is slower.
     [[nodiscard]] io::time_point sure_since() const noexcept { return sure_; }
     void set_sure_since(io::time_point time) noexcept { sure_ = time; }
@@ -69,7 +67,6 @@ class subscription_link final : private push_listener {
     bool silent_ = false;  // since the last call of on_silence()
     bool is_at_wrong_server_ = false;
     state state_ = state::closed;
-    io::time_point heard_{};
     io::time_point sure_{};
     std::shared_ptr<connection> connection_;
     std::string bytes_;

@@ -16,8 +16,8 @@
 // home.
 //
 // When a subscription moves, messages of the old node are ignored before the new node is asked. The gap between the two
-// is reported, but no message arrives twice or out of order. A single server that still answers delivers until the
-// first message of the new one.
+// is reported. A single server that still answers delivers until the first message of the new one. Nodes forward
+// messages to each other with a delay, so the new node can repeat the last messages of the old one.
 #pragma once
 
 #include <chrono>
@@ -79,9 +79,8 @@ class subscriptions {
     };
 
     struct delivery {
-        bool once = false;         ///< to the subscribers with scope::one
-        bool everywhere = false;   ///< to those with scope::everywhere
-        bool may_be_echo = false;  ///< the node that had the subscription before may have sent the same message
+        bool once = false;        ///< to the subscribers with scope::one
+        bool everywhere = false;  ///< to those with scope::everywhere
 
         bool operator==(const delivery&) const = default;
     };
@@ -157,21 +156,18 @@ class subscriptions {
                                        const routing::router& routes) const noexcept {
         const item& i = items_[id];
         const bool home = i.kind == channel_kind::shard || node == home_ || node == i.former;
-        // Equal notifications are usual, so they are no echoes. But a former primary repeats those of its successor.
+        // A former primary repeats the notifications of its successor.
         const bool is_notification = i.kind != channel_kind::shard && routing::is_notification_channel(channel);
         const bool once = home && (!is_notification || node == home_ || i.former_until == time_point::max());
         if (i.wanted_everywhere == 0 && !i.notifications) [[likely]]
-            return {.once = once, .may_be_echo = !is_notification};
+            return {.once = once};
         // A replica repeats the notifications of its primary. Each node repeats what was published.
         const bool primary = routes.is_primary(node);
         if (i.notifications && is_notification) return {.once = primary, .everywhere = primary};
-        return {
-            .once = once, .everywhere = primary, .may_be_echo = home && !is_notification && i.wanted_everywhere == 0};
+        return {.once = once, .everywhere = primary};
     }
     /// Whether all nodes from which the item is wanted have confirmed the subscription.
     [[nodiscard]] bool live(item_id id) const noexcept { return items_[id].live; }
-    /// Whether the former primary of a single server delivers until its successor does.
-    [[nodiscard]] bool has_former(item_id id) const noexcept { return items_[id].former != routing::no_node; }
     [[nodiscard]] const std::string& name(item_id id) const noexcept { return items_[id].name; }
     [[nodiscard]] channel_kind kind(item_id id) const noexcept { return items_[id].kind; }
     /// The node for all subscriptions without a slot; `no_node` if there are none.

@@ -169,24 +169,22 @@ TEST_F(dropped_messages, are_reported_to_monitors) {
     EXPECT_EQ(gap.node, server.primary_of("a"));
 }
 
-// Both messages must arrive within 500 ms, which may take several attempts on a busy machine.
-TEST(duplicate_messages, are_counted) {
+TEST(equal_messages, arrive_before_and_after_a_move_to_another_node) {
     local_cluster servers{{.shards = 2, .replicas = 0}};
-    const auto has_duplicate = [&] {
-        servers.heal();
-        async_cluster receiver{servers.url(patient)};
-        async_subscriber feed = receiver.subscriber();
-        feed.subscribe("a");
-        const endpoint first = feed.next(use_future).get().node;
-        client sender{"valkey://" + servers.primary_of(first == servers.primary_of("a") ? "b" : "a").text()};
-        sender.execute(commands::publish("a", "tick"));
-        poll_until("the first message", [&] { return feed.statistics().messages == 1; });
-        servers.kill(first);
-        poll_until("the other node", [&] { return sender.execute(commands::publish("a", "tick")) == 1; });
-        poll_until("the second one", [&] { return feed.statistics().messages + feed.statistics().duplicates >= 2; });
-        return feed.statistics().duplicates == 1;
-    };
-    poll_until("a duplicate", has_duplicate, 90s);
+    async_cluster receiver{servers.url(patient)};
+    async_subscriber feed = receiver.subscriber();
+    feed.subscribe("a");
+    const endpoint first = feed.next(use_future).get().node;
+    const endpoint other = servers.primary_of(first == servers.primary_of("a") ? "b" : "a");
+    cluster sender{servers.url(patient)};
+    sender.execute(commands::publish("a", "tick"), on(other));
+    EXPECT_EQ(feed.next(use_future).get().payload, "tick");
+    servers.kill(first);
+    EXPECT_EQ(feed.next(use_future).get().what, message_kind::gap_began);
+    EXPECT_EQ(feed.next(use_future).get().what, message_kind::gap);
+    sender.execute(commands::publish("a", "tick"), on(other));
+    poll_until("the second message", [&] { return feed.statistics().messages == 2; });
+    EXPECT_EQ(take(feed), "tick");
 }
 
 }  // namespace

@@ -499,10 +499,16 @@ SCENARIO(single_server, loses_no_message_when_its_subscriber_moves) {
     for (; former.count_of("UNSUBSCRIBE") == 0 && sent < 1000; pass(10ms))
         static_cast<void>(start(publisher, publish("news", std::to_string(sent++))));
     ASSERT_LT(sent, 1000);
-    for (int i = 0; i < sent; ++i) ASSERT_EQ(next_of(feed).payload, std::to_string(i));
+    int repeated = 0;
+    for (int expected = 0; expected < sent;) {
+        const int number = std::stoi(next_of(feed).payload);
+        ASSERT_LE(number, expected);
+        ++(number == expected ? expected : repeated);
+    }
+    EXPECT_LE(repeated, 1) << "only what was on its way from the successor, which is 10 ms away";
 }
 
-SCENARIO(single_server, takes_no_earlier_message_for_an_echo_when_its_subscriber_moves) {
+SCENARIO(single_server, delivers_equal_messages_while_its_subscriber_moves) {
     async_client c{settings()};
     async_subscriber feed = c.subscriber({.events = false});
     feed.subscribe("news");
@@ -510,11 +516,13 @@ SCENARIO(single_server, takes_no_earlier_message_for_an_echo_when_its_subscriber
     fail_over();
     call(c, set("k", "1")).value();
     lead_url_to(successor);
+    std::uint64_t sent = 0;
     for (int left = 10; left != 0; pass(100ms)) {
         call(c, publish("news", "same")).value();
+        ++sent;
         if (former.count_of("UNSUBSCRIBE") != 0) --left;
     }
-    EXPECT_EQ(feed.statistics().duplicates, 0U);
+    EXPECT_EQ(feed.statistics().messages, sent);
 }
 
 SCENARIO(single_server, that_has_lost_the_link_to_its_successor_is_left_by_subscribers) {

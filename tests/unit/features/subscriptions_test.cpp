@@ -324,9 +324,7 @@ TEST_F(subscribing, a_channel_of_notifications_is_subscribed_at_every_primary_an
         EXPECT_FALSE(s_.live(id));
         ready(port);
         confirm(port, channel_kind::channel, name);
-        const auto goes = s_.delivery_of(id, node(port), name, routes_);
-        EXPECT_TRUE(goes.once);
-        EXPECT_FALSE(goes.may_be_echo);
+        EXPECT_TRUE(s_.delivery_of(id, node(port), name, routes_).once);
     }
     EXPECT_EQ(told(), lines{"subscribed " + name});
     done();
@@ -514,14 +512,10 @@ TEST_F(subscribing, ping_may_be_refused_without_harm) {
     EXPECT_EQ(told(), lines{});
 }
 
-TEST_F(subscribing, a_notification_is_never_taken_for_an_echo) {
+TEST_F(subscribing, a_pattern_for_all_channels_gets_the_notifications_of_its_node) {
     const auto id = want(channel_kind::pattern, "*");
     done();
-    const auto home = s_.home();
-    const auto notification = s_.delivery_of(id, home, "__keyspace@0__:price", routes_);
-    EXPECT_TRUE(notification.once);
-    EXPECT_FALSE(notification.may_be_echo);
-    EXPECT_TRUE(s_.delivery_of(id, home, "news", routes_).may_be_echo);
+    EXPECT_TRUE(s_.delivery_of(id, s_.home(), "__keyspace@0__:price", routes_).once);
 }
 
 }  // namespace
