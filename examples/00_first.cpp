@@ -32,11 +32,11 @@ int main(int argc, char** argv) {
         std::cout << results[visits].value() << " visits by " << results[users].value() << " user\n";
 
         // The client renews a subscription after a lost connection or a failover.
-        vk::subscriber feed = cluster.subscriber({.events = false});  // messages only
+        vk::subscriber feed = cluster.subscriber();
         feed.subscribe("news");
         feed.ready().value();  // throws if the server does not confirm the subscription
         cluster.execute(cmd::publish("news", "hello"));
-        std::cout << "news: " << feed.next().payload << '\n';
+        std::cout << "news: " << feed.next_message().payload << '\n';
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;

@@ -67,14 +67,13 @@ void count_orders(const std::string& url) {
 
 asio::awaitable<void> read_more(std::string url) {
     vk::async_cluster cluster{co_await asio::this_coro::executor, vk::parse_url(url).value()};
-    const vk::subscriber_options only_messages{.events = false};
-    vk::async_subscriber feed = cluster.subscriber(only_messages);
+    vk::async_subscriber feed = cluster.subscriber();
     feed.psubscribe("weather:*");
     co_await feed.ready(asio::use_awaitable);
 
     auto report = cmd::publish("weather:north", "rain");
     co_await cluster.execute(report, asio::use_awaitable);
-    const vk::message m = co_await feed.next(asio::use_awaitable);
+    const vk::message m = co_await feed.next_message(asio::use_awaitable);
     std::cout << m.channel << ": " << m.payload << " (by " << m.pattern << ")\n";
 }
 

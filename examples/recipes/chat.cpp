@@ -79,7 +79,7 @@ class chat_room {
     vk::cluster& cluster_;
     std::string channel_;
     std::string log_ = channel_ + ":log";  // in the slot of the channel, so that a script can use both
-    // By default, a slow member would lose messages, and may get their gap only after later ones.
+    // By default, a member that is far behind would lose messages, and may get their gap only after later ones.
     vk::subscriber feed_ = cluster_.subscriber({.when_full = vk::overflow::wait});
     bool interrupted_ = false;
     std::string last_ = "0-0";  // the ID of the last message that next() has returned

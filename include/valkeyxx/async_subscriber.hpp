@@ -37,8 +37,8 @@ class subscriber_access {
   public:
     explicit subscriber_access(std::shared_ptr<clients::subscriber_queue> state) noexcept : state_{std::move(state)} {}
 
-    /// Takes a message or the final error; nullopt if there is none yet.
-    /// @param only_messages  events are dropped
+    /// Takes a message or an error; nullopt if there is none yet.
+    /// @param only_messages  as for async_subscriber::next_message()
     [[nodiscard]] std::optional<result<message>> take(bool only_messages) const;
     /// Whether all subscriptions are confirmed; nullopt: not yet.
     [[nodiscard]] std::optional<result<void>> readiness() const;
@@ -179,7 +179,8 @@ class async_subscriber : public basic_subscriber {
     auto next(Handler&& handler) {
         return ask(detail::next_question{}, std::forward<Handler>(handler));
     }
-    /// As next(), but discards the events before the message.
+    /// As next(), but discards the events before the message. If the full queue has dropped messages, one call fails
+    /// with `queue_full`, and the next one continues with later messages.
     template <class Handler>
     auto next_message(Handler&& handler) {
         return ask(detail::next_question{.only_messages = true}, std::forward<Handler>(handler));
@@ -187,7 +188,7 @@ class async_subscriber : public basic_subscriber {
     /// Returns a message that has already arrived, or nullopt. Throws as subscriber::next(). Use it after next() to
     /// take further messages without a turn of the event loop for each.
     [[nodiscard]] std::optional<message> try_next();
-    /// As try_next(), but discards the events before the message.
+    /// As try_next(), but discards the events before the message. Throws as subscriber::next_message().
     [[nodiscard]] std::optional<message> try_next_message();
 
     /// Waits until the servers have confirmed all subscriptions, without a time limit. The handler is a callback that

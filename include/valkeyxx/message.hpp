@@ -63,8 +63,8 @@ struct message {
 /// policy, the client stops reading for a short time, so a subscriber that does nothing else loses no messages: see
 /// docs/pubsub.md#handle-a-slow-subscriber.
 enum class overflow : std::uint8_t {
-    drop_oldest,  ///< keep the newest messages
-    drop_newest,  ///< keep the oldest messages
+    drop_oldest,  ///< keep the newest messages, and report a gap
+    drop_newest,  ///< keep the oldest messages, and report a gap
     /// Drop no messages: the client stops reading until there is room. The server buffers messages up to its
     /// client-output-buffer-limit and then closes the connection, which leads to a gap. A subscriber with this policy
     /// has connections of its own, so that others do not wait.
@@ -87,20 +87,22 @@ struct subscription_options {
 
 /// Options of a subscriber. `config` has those of its connections.
 struct subscriber_options {
-    /// The maximum number of queued messages, at least 1. Events (gap, subscribed ...) do not count; of these, the
-    /// newest 65,536 are kept.
-    std::size_t max_messages = 10'000;
-    /// The maximum size of queued channel names and payloads, in bytes. A single message may exceed it.
+    /// The maximum number of queued messages, at least 1. By default, only `max_bytes` limits the queue. Events (gap,
+    /// subscribed ...) count for neither.
+    std::size_t max_messages = SIZE_MAX;
+    /// The maximum size of the queued messages, in bytes. Each counts with its channel, its pattern, its payload and
+    /// 256 bytes. A single message may exceed the limit.
     std::size_t max_bytes = 64U << 20U;
     overflow when_full = overflow::drop_oldest;
-    /// Receive events about subscriptions, rejections and gaps. Without them, only messages and `ended` arrive.
+    /// Receive events about subscriptions, rejections and interruptions. Two events arrive in any case: `ended`, and a
+    /// `gap` with `queue_was_full`. To get nothing but messages, call next_message().
     bool events = true;
 };
 
 /// Counters since the subscriber was created.
 struct subscriber_stats {
     std::uint64_t messages = 0;     ///< messages that arrived, including dropped ones
-    std::uint64_t dropped = 0;      ///< messages and events that were dropped because the queue was full
+    std::uint64_t dropped = 0;      ///< messages and old confirmations that a full queue has dropped
     std::uint64_t gaps = 0;         ///< interruptions that have begun, for each channel or pattern; not full queues
     std::size_t queued = 0;         ///< messages in the queue
     std::size_t subscriptions = 0;  ///< requested channels and patterns

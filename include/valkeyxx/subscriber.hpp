@@ -192,7 +192,8 @@ class subscriber : public basic_subscriber {
     [[nodiscard]] std::optional<message> next(std::chrono::milliseconds timeout);
     /// Returns a message that has already arrived, or nullopt. Does not wait. Throws as next().
     [[nodiscard]] std::optional<message> try_next();
-    /// As next() and try_next(), but discard the events before the message.
+    /// As next() and try_next(), but discard the events before the message. If the full queue has dropped messages,
+    /// one call throws `exception` with `queue_full`, and the next one continues with later messages.
     message next_message();
     [[nodiscard]] std::optional<message> next_message(std::chrono::milliseconds timeout);
     [[nodiscard]] std::optional<message> try_next_message();

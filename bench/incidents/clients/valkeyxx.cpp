@@ -29,7 +29,7 @@ void run(const arguments& given, bool is_store) {
     const std::jthread listener{[&feed] {
         for (;;) {
             const message next = feed.next();
-            received(next.channel, next.payload);
+            if (next.is_message()) received(next.channel, next.payload);
         }
     }};
     using text = const std::string&;

@@ -8,12 +8,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "client/pubsub/channel_handler.hpp"
+#include "features/pubsub/event_backlog.hpp"
 #include "features/pubsub/queue_gaps.hpp"
 
 #include <valkeyxx/message.hpp>
@@ -29,14 +30,20 @@ class message_queue {
         features::message_origin origin = {};
     };
 
-    /// Unlike std::swap(), this needs no memory: a deque that was moved from allocates.
+    using event = features::event_backlog<channel_handler_ptr>::entry;
+
+    /// What a message counts in addition to its strings, so that a limit on bytes also bounds empty messages.
+    static constexpr std::size_t overhead = 256;
+    static_assert(sizeof(slot) <= overhead);
+
+    /// Afterwards, what is added to either counts as later than everything so far.
     void swap(message_queue& other) noexcept {
         ring_.swap(other.ring_);
         events_.swap(other.events_);
         std::swap(first_, other.first_);
         std::swap(count_, other.count_);
         std::swap(bytes_, other.bytes_);
-        std::swap(next_, other.next_);
+        next_ = other.next_ = std::max(next_, other.next_);
     }
 
     /// What is added from now on counts as later than everything that `other` has got so far.
@@ -50,7 +57,7 @@ class message_queue {
     /// The number of messages, without events.
     [[nodiscard]] std::size_t messages() const noexcept { return count_; }
     [[nodiscard]] std::size_t size_with_events() const noexcept { return count_ + events_.size(); }
-    /// The size of their channels, patterns and payloads.
+    /// The size of their channels, patterns and payloads, and the `overhead` of each.
     [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
     /// Returns the place for one more message. After filling it, the caller passes it to added().
@@ -67,26 +74,23 @@ class message_queue {
         ++count_;
         bytes_ += weight(m);
     }
-    /// Adds an event. If there are very many, drops the oldest one and returns true.
-    bool add_event(message m, const channel_handler_ptr& own = {}) {
-        events_.push_back({next_++, own, std::move(m)});
-        if (events_.size() <= most_events) return false;
-        events_.pop_front();
-        return true;
+    /// Returns the number of a message that is dropped instead of being added.
+    [[nodiscard]] std::uint64_t skip() noexcept { return next_++; }
+    void add_event(event e) { events_.add(next_++, std::move(e)); }
+    /// Adds an event where the message with this number was. Without a number: before the oldest message, which must
+    /// exist.
+    void insert_event(std::optional<std::uint64_t> number, event e) {
+        events_.add(number ? *number : ring_[first_].number, std::move(e));
     }
-    /// Adds an event just before the oldest message; without messages, at the end.
-    void add_before_messages(message m, const channel_handler_ptr& own) {
-        const std::uint64_t number = count_ == 0 ? next_++ : ring_[first_].number;
-        events_.insert(std::ranges::upper_bound(events_, number, {}, &slot::number), slot{number, own, std::move(m)});
-    }
+    /// See event_backlog::shorten().
+    std::size_t shorten_events(std::size_t subscriptions) { return events_.shorten(subscriptions); }
 
     /// Takes out the oldest message or event, and returns its handler. Requires !empty().
     channel_handler_ptr take(message& into) {
-        if (!events_.empty() && (count_ == 0 || events_.front().number <= ring_[first_].number)) {
-            into = std::move(events_.front().what);
-            channel_handler_ptr own = std::move(events_.front().own);
-            events_.pop_front();
-            return own;
+        if (!events_.empty() && (count_ == 0 || events_.first_number() <= ring_[first_].number)) {
+            event first = events_.take();
+            into = std::move(first.what);
+            return std::move(first.receiver);
         }
         message& m = ring_[first_].what;
         bytes_ -= weight(m);
@@ -107,19 +111,22 @@ class message_queue {
     }
 
   private:
-    static constexpr std::size_t most_events = 65'536;
-    static constexpr std::size_t kept_capacity = 4096;  // of a string that is used again
+    // Memory that is kept for later messages, and that bytes() does not count:
+    static constexpr std::size_t kept_slots = 16'384;       // of an empty queue
+    static constexpr std::size_t kept_for_string = 4096;    // by one string
+    static constexpr std::size_t kept_for_all = 4U << 20U;  // by all payloads together; the same for the other strings
 
     static std::size_t weight(const message& m) noexcept {
-        return m.channel.size() + m.pattern.size() + m.payload.size();
+        return overhead + m.channel.size() + m.pattern.size() + m.payload.size();
     }
     void step() noexcept {
         message& m = ring_[first_].what;
         for (std::string* const s : {&m.channel, &m.pattern, &m.payload}) {
-            if (s->capacity() > kept_capacity) std::string{}.swap(*s);  // assigning an empty string keeps the memory
+            if (s->capacity() <= kept_for_string && s->capacity() * ring_.size() <= kept_for_all) continue;
+            std::string{}.swap(*s);  // assigning an empty string keeps the memory
         }
         first_ = (first_ + 1) & (ring_.size() - 1);
-        --count_;
+        if (--count_ == 0 && ring_.size() > kept_slots) ring_ = std::vector<slot>{};
     }
     void grow() {
         std::vector<slot> larger(ring_.empty() ? 16 : ring_.size() * 2);
@@ -133,7 +140,7 @@ class message_queue {
     std::size_t count_ = 0;
     std::size_t bytes_ = 0;
     std::uint64_t next_ = 0;
-    std::deque<slot> events_;
+    features::event_backlog<channel_handler_ptr> events_;
 };
 
 }  // namespace valkeyxx::clients

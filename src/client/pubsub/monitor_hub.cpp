@@ -89,12 +89,13 @@ void monitor_hub::want(item_id item) {
 
 void monitor_hub::tell(message_kind what, routing::node_id node, std::string_view reason) noexcept {
     if (feed_ == nullptr) return;
-    feed_->tell([&] {
+    const auto make = [&] {
         message event{.what = what, .payload = std::string{reason}, .node = engine_.router().at(node)};
         if (const auto gap = gaps_.find(node); gap != gaps_.end()) event.from = gap->second;
         if (what == message_kind::gap) event.to = io::clock::now();
         return event;
-    });
+    };
+    feed_->tell(make, {}, node);
 }
 
 // --- for the engine --------------------------------------------------------------------------------------------------

@@ -24,6 +24,13 @@ message last_message(const error& why) noexcept {
     return last;
 }
 
+error messages_dropped() {
+    return error{errc::queue_full,
+                 "messages are missing, since they arrived faster than the subscriber took them and its queue was "
+                 "full. The next call continues with later ones. To lose none, raise the limits in subscriber_options, "
+                 "or set its when_full to overflow::wait"};
+}
+
 thread_local const handler_call* innermost_call = nullptr;
 
 }  // namespace
@@ -59,7 +66,7 @@ void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::
                               const channel_handler_ptr& own) {
     if (ended_) return;
     ++stats_.messages;
-    const std::size_t weight = channel.size() + pattern.size() + payload.size();
+    const std::size_t weight = message_queue::overhead + channel.size() + pattern.size() + payload.size();
     const auto full = [&] {
         return held() != 0 && (held() >= options_.max_messages || held_bytes() + weight > options_.max_bytes);
     };
@@ -77,7 +84,8 @@ void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::
                 break;
             case overflow::drop_newest:
                 note_drop(to,
-                          {.own = own,
+                          {.number = to.skip(),
+                           .own = own,
                            .what = {.kind = kind,
                                     .channel = std::string{channel},
                                     .pattern = std::string{pattern},
@@ -108,37 +116,64 @@ void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::
     wake(own);
 }
 
+void subscriber_queue::event_added(const channel_handler_ptr& own) noexcept {
+    most_wanted_ = std::max(most_wanted_, wanted_.size());
+    try {
+        stats_.dropped += queue_for(own).shorten_events(most_wanted_);
+    } catch (const std::bad_alloc&) {
+        // The next event tries it again.
+    }
+    wake(own);
+}
+
 void subscriber_queue::note_drop(const message_queue& from, const message_queue::slot& lost, std::size_t ahead) {
-    const item_id item = lost.origin.item;
-    if (options_.events && (wanted_.contains({item, scope::one}) || wanted_.contains({item, scope::everywhere}))) {
-        gaps_of(from).dropped(lost.what, lost.origin, lost.own, ahead, io::clock::now());
+    if (!lost.own || !lost.own->over()) {
+        queue_gaps& gaps = gaps_of(from);
+        gaps.dropped(lost.what, lost.number, lost.origin, lost.own, ahead, io::clock::now());
+        // The gap has to come before `unsubscribed`.
+        const item_id item = lost.origin.item;
+        if (!wanted_.contains({item, scope::one}) && !wanted_.contains({item, scope::everywhere})) gaps.hurry();
     }
     ++stats_.dropped;
 }
 
-// Programs may expect a gap_began before each gap. Returns whether it has added events.
+// Programs with events may expect a gap_began before each gap.
+void subscriber_queue::add_gap(message_queue& to, const queue_gaps::loss& lost, std::optional<std::uint64_t> number) {
+    message_queue::event gap{.what = lost.gap, .item = lost.item, .receiver = lost.receiver};
+    if (options_.events) {
+        message_queue::event began = gap;
+        began.what.what = message_kind::gap_began;
+        began.what.to = {};
+        to.insert_event(number, std::move(began));
+        wake(lost.receiver);
+    }
+    to.insert_event(number, std::move(gap));
+    if (!lost.receiver) has_failed_for_gap_ = false;
+    event_added(lost.receiver);
+}
+
+// Returns whether it has added events.
 bool subscriber_queue::add_due_gaps(message_queue& to) noexcept {
-    if (ended_ || (to.messages() == 0 && !to.empty())) return false;  // or events could come faster than they are taken
+    if (to.messages() == 0 && !to.empty()) return false;  // or events could come faster than they are taken
     const std::size_t before = to.size_with_events();
-    const auto is_live = [this](item_id item) {
-        auto found = wanted_.find({item, scope::one});
-        if (found == wanted_.end()) found = wanted_.find({item, scope::everywhere});
-        return found != wanted_.end() && found->second;
-    };
     try {
-        gaps_of(to).report(to.messages(), is_live, [&](const message& gap, const channel_handler_ptr& own) {
-            message began = gap;
-            began.what = message_kind::gap_began;
-            began.to = {};
-            for (const message* const event : {&std::as_const(began), &gap}) {
-                to.add_before_messages(*event, own);
-                wake(own);
-            }
-        });
+        gaps_of(to).report_due(to.messages(), [&](const auto& lost, auto number) { add_gap(to, lost, number); });
     } catch (const std::bad_alloc&) {
         // The remaining gaps stay due.
     }
     return to.size_with_events() != before;
+}
+
+// The gaps take the places of their messages, so they come before the event that tells of an interruption or an end.
+// @param item  nullopt: of all subscriptions
+void subscriber_queue::report_gaps_now(std::optional<item_id> item) noexcept {
+    for (message_queue* const to : {&queue_, &handled_}) {
+        try {
+            gaps_of(*to).report_now(item, [&](const auto& lost, auto number) { add_gap(*to, lost, number); });
+        } catch (const std::bad_alloc&) {
+            // The remaining gaps are reported when they are due.
+        }
+    }
 }
 
 // Stops reading until there is room. If other subscribers would wait too long for that, messages are dropped instead.
@@ -171,8 +206,9 @@ void subscriber_queue::go_on() {
 }
 
 error subscriber_queue::too_many() const {
+    const char* const limit = held() >= options_.max_messages ? "max_messages" : "max_bytes";
     return error{errc::queue_full,
-                 std::to_string(held()) + " messages wait to be taken (see subscriber_options::max_messages)"};
+                 std::to_string(held()) + " messages wait to be taken (see subscriber_options::" + limit + ")"};
 }
 
 void subscriber_queue::tell_drops(const endpoint& by) const {
@@ -189,22 +225,19 @@ void subscriber_queue::set_live(item_id item, scope where, bool live) noexcept {
     if (live) {
         refused_.erase(item);
         shut_out_.reset();
-        gaps_.resume(item);
-        handled_gaps_.resume(item);
+    } else {
+        report_gaps_now(item);
     }
     wake_watchers();
 }
 
 void subscriber_queue::drop(item_id item, scope where) noexcept {
     set_live(item, where, false);
+    report_gaps_now(item);
     wanted_.erase({item, where});
     // The refusal also concerns the other scope, and is reported only once.
     const scope other = where == scope::one ? scope::everywhere : scope::one;
-    if (!wanted_.contains({item, other})) {
-        refused_.erase(item);
-        gaps_.forget(item);
-        handled_gaps_.forget(item);
-    }
+    if (!wanted_.contains({item, other})) refused_.erase(item);
     wake_watchers();  // the others may all be live
 }
 
@@ -225,6 +258,7 @@ void subscriber_queue::shut_out(const error& why) noexcept {
 
 void subscriber_queue::end(const error& why) noexcept {
     if (ended_) return;
+    report_gaps_now(std::nullopt);
     ended_ = why;
     holds_ = false;
     timer_queue::remove(*this);
@@ -232,6 +266,30 @@ void subscriber_queue::end(const error& why) noexcept {
     wake_watchers();
     answered();
     if (handler_ || waiters_.has_calls(awaited::message)) defer();
+}
+
+bool subscriber_queue::outlive(channel_kind kind, std::string_view name, scope where,
+                               const channel_handler_ptr& own) noexcept try {
+    message last = last_message(*ended_);
+    last.kind = kind;
+    last.channel = name;
+    if (kind == channel_kind::pattern) last.pattern = name;
+    outliving_.try_emplace({kind, where, std::string{name}}, own);
+    queue_for(own).add_event({.what = std::move(last), .receiver = own});
+    wake(own);
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;
+}
+
+void subscriber_queue::end_outliving(channel_kind kind, std::optional<std::string_view> name, scope where) {
+    if (outliving_.empty()) return;
+    auto next = outliving_.lower_bound({kind, where, std::string{name.value_or("")}});
+    for (; next != outliving_.end(); ++next) {
+        const auto& [its_kind, its_scope, its_name] = next->first;
+        if (its_kind != kind || its_scope != where || (name && its_name != *name)) return;
+        next->second->end();
+    }
 }
 
 // --- waiting callers -------------------------------------------------------------------------------------------------
@@ -407,9 +465,13 @@ std::optional<result<message>> subscriber_queue::take(bool only_messages, channe
         if (out->is_message()) {
             patience_.taken(1, before - queue_.bytes());
             gaps_.taken(1);
+            has_failed_for_gap_ = has_failed_for_gap_ && own;
         }
+        const bool fails = only_messages && !own && out->queue_was_full && out->what == message_kind::gap &&
+                           !std::exchange(has_failed_for_gap_, true);
         if ((queue_.empty() && report_gaps(queue_)) || has_new_events) engine_->flush_soon();  // others may wait
         made_room();
+        if (fails) return result<message>{messages_dropped()};
         // After close(), handlers may still have messages if the client was closed before: these are dropped.
         if (own ? !own->over() && !stop_ : out->is_message() || !only_messages) return out;
         own.reset();

@@ -14,6 +14,9 @@
 #include <mutex>
 #include <new>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "client/connection/timer_queue.hpp"
@@ -79,16 +82,17 @@ class subscriber_queue final : public completion, public std::enable_shared_from
                 const endpoint& by, const features::message_origin& origin, const channel_handler_ptr& own = {});
     /// @param make  returns the event, which is dropped if there is no memory for it
     /// @param own   the handler of the subscription that it is about, if there is one
+    /// @param item  for gap and gap_began: the subscription, or the node of a monitor
     template <class Make>
-    void tell(Make make, const channel_handler_ptr& own = {}) noexcept {
+    void tell(Make make, const channel_handler_ptr& own = {}, item_id item = 0) noexcept {
         if (ended_ || !options_.events) return;
         try {
-            if (queue_for(own).add_event(make(), own)) ++stats_.dropped;
+            queue_for(own).add_event({.what = make(), .item = item, .receiver = own});
         } catch (const std::bad_alloc&) {
             ++stats_.dropped;
             return;
         }
-        wake(own);
+        event_added(own);
     }
     [[nodiscard]] wanted& subscriptions() noexcept { return wanted_; }
     /// Removes a subscription.
@@ -106,6 +110,13 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     void answered();
     /// No more messages will arrive.
     void end(const error& why) noexcept;
+    /// The subscriber has failed, and this subscription is about to be removed. Its handler still gets the queued
+    /// messages, and then `ended`. False: there is no memory for that.
+    [[nodiscard]] bool outlive(channel_kind kind, std::string_view name, scope where,
+                               const channel_handler_ptr& own) noexcept;
+    /// The program unsubscribes, so such handlers are not called any more.
+    /// @param name  nullopt: all of this kind
+    void end_outliving(channel_kind kind, std::optional<std::string_view> name, scope where);
     /// The hub is being destroyed.
     void leave_hub() noexcept { hub_ = nullptr; }
     [[nodiscard]] bool ended() const noexcept { return ended_.has_value(); }
@@ -121,8 +132,9 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     void set(push_handler f) noexcept { on_push_ = std::move(f); }
     [[nodiscard]] const push_handler& on_push() const noexcept { return on_push_; }
 
-    /// Takes a message or event. nullopt: there is none. An error: no more will arrive.
-    /// @param only_messages  events are dropped, except those for a handler
+    /// Takes a message or event. nullopt: there is none. An error: no more will arrive, or see below.
+    /// @param only_messages  events are skipped, except those for a handler. Gaps that the full queue has caused
+    ///                       become an error; one stands for all that are reported together
     /// @param own            gets the handler that it is for; only of a subscriber that threads wait for. The caller
     ///                       creates a handler_call before it releases the lock
     std::optional<result<message>> take(bool only_messages, channel_handler_ptr& own);
@@ -192,7 +204,10 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     [[nodiscard]] queue_gaps& gaps_of(const message_queue& of) noexcept {
         return &of == &queue_ ? gaps_ : handled_gaps_;
     }
+    void event_added(const channel_handler_ptr& own) noexcept;
     void note_drop(const message_queue& from, const message_queue::slot& lost, std::size_t ahead);
+    void add_gap(message_queue& to, const queue_gaps::loss& lost, std::optional<std::uint64_t> number);
+    void report_gaps_now(std::optional<item_id> item) noexcept;
     bool report_gaps(message_queue& to) noexcept { return gaps_of(to).any() && add_due_gaps(to); }
     bool add_due_gaps(message_queue& to) noexcept;
     void wake(const channel_handler_ptr& own);
@@ -218,10 +233,12 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     queue_gaps gaps_;
     queue_gaps handled_gaps_;
     wanted wanted_;
+    std::size_t most_wanted_ = 0;  // the largest size of wanted_ at an event
     std::size_t live_ = 0;
     std::size_t leaving_ = 0;  // unsubscriptions that are not confirmed yet
     subscriber_stats stats_;
-    bool behind_ = false;  // messages have been dropped since the queue was last empty
+    bool behind_ = false;              // messages have been dropped since the queue was last empty
+    bool has_failed_for_gap_ = false;  // take() has, and since then no message was taken and no gap added
     bool holds_ = false;
     bool reads_again_ = false;  // see takes_turn()
     protocol::consumer_patience patience_;
@@ -229,6 +246,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     bool told_end_ = false;
     std::map<item_id, error> refused_;
     std::optional<error> shut_out_;
+    std::map<std::tuple<channel_kind, scope, std::string>, channel_handler_ptr> outliving_;  // see outlive()
 
     subscriber_waiters waiters_;
     bool answered_ = false;  // a PING was answered since the calls that wait for one were last checked

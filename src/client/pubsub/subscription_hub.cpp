@@ -101,6 +101,7 @@ void subscription_hub::step_out(subscriber_queue& f, item_id item, scope where) 
 }
 
 void subscription_hub::leave(subscriber_queue& f, channel_kind kind, std::string_view name, scope where) {
+    f.end_outliving(kind, name, where);
     const item_id item = subscriptions_.find(kind, name);
     if (item == subscriptions::no_item || !f.subscriptions().contains({item, where})) return;
     audience& left = audience_of(item);
@@ -115,6 +116,7 @@ void subscription_hub::leave(subscriber_queue& f, channel_kind kind, std::string
 }
 
 void subscription_hub::leave_all(subscriber_queue& f, channel_kind kind, scope where) {
+    f.end_outliving(kind, std::nullopt, where);
     std::vector<item_id> all;
     for (const auto& [what, live] : f.subscriptions()) {
         if (what.second == where && subscriptions_.kind(what.first) == kind) all.push_back(what.first);
@@ -260,6 +262,8 @@ void subscription_hub::settle_once() {
     for (subscriber_queue* const f : std::exchange(failed_, {})) {
         while (!f->subscriptions().empty()) {
             const auto [item, where] = f->subscriptions().begin()->first;
+            channel_handler_ptr& own = std::ranges::find(audiences_[item].members, f, &member::who)->how.handler;
+            if (own && f->outlive(subscriptions_.kind(item), subscriptions_.name(item), where, own)) own.reset();
             step_out(*f, item, where);
         }
     }
@@ -409,7 +413,7 @@ void subscription_hub::tell_member(member& m, const subscriptions::notice& n) co
         }
         return event;
     };
-    if (!is_confirmation || m.how.confirmations) m.who->tell(make, m.how.handler);
+    if (!is_confirmation || m.how.confirmations) m.who->tell(make, m.how.handler, n.item);
     if (n.what == message_kind::gap_began) m.who->count_gap();
     if (n.what == message_kind::refused) {
         m.who->refused(n.item, refusal_of(n.text, engine_.router().at(n.node)));

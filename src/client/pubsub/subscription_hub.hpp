@@ -150,7 +150,7 @@ class subscription_hub final : public message_source, private timed {
     std::vector<subscriber_queue*> failed_;
     std::optional<error> last_problem_;
     item_id last_item_ = features::subscriptions::no_item;  // the item of the last message
-    std::size_t pauses_ = 0;  // that have ended
+    std::size_t pauses_ = 0;                                // that have ended
     bool settling_ = false;
     bool again_ = false;
     bool paused_ = false;

@@ -154,12 +154,11 @@ asio::awaitable<void> transaction(
 }
 
 asio::awaitable<void> subscribe(vk::async_client& client) {
-    const vk::subscriber_options quiet{.events = false};
-    auto feed = client.subscriber(quiet);
+    auto feed = client.subscriber();
     feed.subscribe("news");
     for (;;) {
         const vk::message m =
-            co_await feed.next(asio::use_awaitable);
+            co_await feed.next_message(asio::use_awaitable);
         std::cout << m.payload << '\n';
     }
 }

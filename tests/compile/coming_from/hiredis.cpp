@@ -129,10 +129,10 @@ void transaction(vk::client& client) {
 }
 
 void subscribe(vk::client& client) {
-    auto feed = client.subscriber({.events = false});
+    auto feed = client.subscriber();
     feed.subscribe("news");
     for (;;) {
-        std::cout << feed.next().payload << '\n';
+        std::cout << feed.next_message().payload << '\n';
     }
 }
 

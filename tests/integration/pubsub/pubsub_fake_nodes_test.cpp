@@ -189,7 +189,7 @@ TEST(pubsub_fake_nodes, full_queue_drops_the_oldest_message_whoever_it_is_for) {
     EXPECT_GT(feed.statistics().dropped, 0U);
 }
 
-TEST(pubsub_fake_nodes, events_that_the_queue_does_not_keep_are_counted) {
+TEST(pubsub_fake_nodes, confirmations_that_the_queue_does_not_keep_are_counted) {
     fake_node node{listened_to};
     cluster c{config_of(node)};
     subscriber other = c.subscriber();
@@ -197,11 +197,14 @@ TEST(pubsub_fake_nodes, events_that_the_queue_does_not_keep_are_counted) {
     ASSERT_TRUE(other.ready());
     // The client stays subscribed because of the other one, so each call leads to an event at once.
     subscriber feed = c.subscriber();
-    for (int i = 0; i < 32'768 + 5; ++i) {
+    for (int i = 0; i < 70'000; ++i) {
         feed.subscribe("news");
         feed.unsubscribe("news");
     }
-    EXPECT_EQ(feed.statistics().dropped, 10U);
+    std::uint64_t kept = 0;
+    while (feed.try_next()) ++kept;
+    EXPECT_LT(kept, 100'000U);
+    EXPECT_EQ(kept + feed.statistics().dropped, 140'000U);
 }
 
 TEST(pubsub_fake_nodes, subscriber_stays_at_its_node_when_that_has_become_a_replica) {

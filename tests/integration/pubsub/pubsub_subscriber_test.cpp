@@ -104,7 +104,7 @@ TEST_P(subscribers, full_queue_drops_what_its_policy_says) {
     auto oldest = commands().subscriber({.max_messages = 3, .when_full = overflow::drop_oldest});
     auto newest = commands().subscriber({.max_messages = 3, .when_full = overflow::drop_newest});
     auto failing = commands().subscriber({.max_messages = 3, .when_full = overflow::fail});
-    auto bytes = commands().subscriber({.max_bytes = 4, .when_full = overflow::drop_newest});
+    auto bytes = commands().subscriber({.max_bytes = 2 * (256 + 2), .when_full = overflow::drop_newest});
     auto all = commands().subscriber();
     for (auto* feed : {&oldest, &newest, &failing, &bytes, &all}) {
         feed->subscribe("c");

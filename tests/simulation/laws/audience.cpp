@@ -30,8 +30,11 @@ void audience::receive(const message& m) {
                m.node.text();
     });
     if (m.channel.starts_with("__keyspace")) return;
-    if (m.queue_was_full) return;  // no interruption: see has_dropped()
     reception& r = by_kind_[static_cast<std::size_t>(m.kind)];
+    if (m.queue_was_full) {
+        if (m.what == message_kind::gap) r.dropped_until = m.to;
+        return;
+    }
     if (m.what == message_kind::subscribed && !r.confirmed) r.confirmed = scheduler::now();
     if (m.what == message_kind::gap_began) r.gaps.push_back({.from = m.from});
     if (m.what == message_kind::gap) {
@@ -66,7 +69,6 @@ bool audience::wait_for(channel_kind kind, call_number message, time_point deadl
 void audience::leave() {
     left_ = scheduler::now();
     basic_subscriber& from = subscriber_->subscriptions();
-    has_dropped_ = from.statistics().dropped != 0;
     from.unsubscribe();
     from.punsubscribe();
     from.sunsubscribe();

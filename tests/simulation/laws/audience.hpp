@@ -21,7 +21,8 @@ struct reception {
 
     std::optional<time_point> confirmed;
     endpoint node;
-    std::vector<gap> gaps;
+    std::vector<gap> gaps;                    ///< interruptions
+    std::optional<time_point> dropped_until;  ///< the end of the last gap that a full queue has caused
     std::set<call_number> messages;
 };
 
@@ -33,8 +34,6 @@ class audience {
     [[nodiscard]] const reception& of(channel_kind kind) const noexcept {
         return by_kind_[static_cast<std::size_t>(kind)];
     }
-    /// Its queue has overflowed. Known after leave().
-    [[nodiscard]] bool has_dropped() const noexcept { return has_dropped_; }
     /// When leave() was called.
     [[nodiscard]] time_point left() const noexcept { return left_; }
 
@@ -51,7 +50,6 @@ class audience {
     stage& stage_;
     std::array<reception, 3> by_kind_;
     wakeup news_;
-    bool has_dropped_ = false;
     time_point left_ = time_point::max();
     std::shared_ptr<audience*> self_ = std::make_shared<audience*>(this);  // messages may arrive after leave()
     std::unique_ptr<tested_subscriber> subscriber_;

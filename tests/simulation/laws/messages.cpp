@@ -66,7 +66,7 @@ void check_messages(stage& s, const audience& subscriber) {
                                     (s.history.during(nodes, scheduler::start, from) & changing) != 0;
         const bool returns =
             is_reported && has_choice && s.settings().channels_by_slot && leaves_substitute(s, got, *gap);
-        if (subscriber.has_dropped()) {
+        if (got.dropped_until && run->when <= *got.dropped_until) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && is_subscribed_at_replaced_node(s, *run)) {
             s.found.except(excuse::replaced_node);

@@ -28,7 +28,10 @@ struct a_burst {
         feed.subscribe("burst");
         EXPECT_TRUE(feed.ready());
         send();
-        for (; feed.next(1s); pass(for_each)) ++taken;
+        while (const auto m = feed.next(1s)) {
+            if (m->is_message()) ++taken;
+            pass(for_each);
+        }
         EXPECT_EQ(taken + feed.statistics().dropped, size);
         return feed.statistics().dropped;
     }
@@ -40,6 +43,16 @@ SCENARIO(a_burst, is_taken_whole_by_a_thread_that_keeps_up) {
 
 SCENARIO(a_burst, is_dropped_in_part_for_a_thread_that_is_too_slow) {
     EXPECT_GT(take_in_thread(200us), 0U);
+}
+
+SCENARIO(a_burst, of_small_messages_waits_in_a_default_queue) {
+    async_client c{servers.settings()};
+    auto feed = c.subscriber();
+    feed.subscribe("burst");
+    for (int i = 0; i < 3; ++i) send();
+    pass_until("all messages", [&] { return feed.statistics().messages == 3 * size; });
+    while (feed.try_next_message()) ++taken;
+    EXPECT_EQ(taken, 3 * size);
 }
 
 SCENARIO(a_burst, is_taken_whole_by_callbacks) {

@@ -20,7 +20,7 @@ void add(message_queue& q, const std::string& payload) {
 }
 
 void add_gap(message_queue& q, const std::string& channel) {
-    q.add_event({.what = message_kind::gap, .channel = channel});
+    q.add_event({.what = {.what = message_kind::gap, .channel = channel}});
 }
 
 std::vector<std::string> take_all(message_queue& q) {
@@ -54,7 +54,7 @@ TEST(message_queue, tells_which_handler_each_is_for) {
     message& m = q.place(own);
     m.what = message_kind::message;
     q.added(m);
-    q.add_event({.what = message_kind::gap}, own);
+    q.add_event({.what = {.what = message_kind::gap}, .receiver = own});
     add(q, "2");
     message taken;
     EXPECT_EQ(q.take(taken), nullptr);
@@ -69,9 +69,9 @@ TEST(message_queue, knows_how_much_room_its_messages_take) {
     add(q, "12345");
     add(q, "123");
     add_gap(q, "of no weight");
-    EXPECT_EQ(q.bytes(), 10U);
+    EXPECT_EQ(q.bytes(), 10 + 2 * message_queue::overhead);
     q.drop_oldest();
-    EXPECT_EQ(q.bytes(), 4U);
+    EXPECT_EQ(q.bytes(), 4 + message_queue::overhead);
     EXPECT_EQ(q.messages(), 1U);
     EXPECT_EQ(take_all(q), (texts{"123", "gap in of no weight"}));
     EXPECT_EQ(q.bytes(), 0U);
@@ -137,6 +137,34 @@ TEST(message_queue, keeps_no_memory_of_large_messages) {
         q.added(m);
     }
     EXPECT_LE(kept, places * 3 * 4096);
+}
+
+TEST(message_queue, keeps_little_memory_in_the_places_of_a_long_queue) {
+    constexpr std::size_t places = 32'768;
+    message_queue q;
+    for (std::size_t i = 0; i < places; ++i) add(q, std::string(1000, 'x'));
+    std::size_t kept = 0;
+    for (std::size_t i = 0; i < places; ++i) {
+        q.drop_oldest();
+        message& m = q.place();
+        kept += m.payload.capacity();
+        q.added(m);
+    }
+    EXPECT_LE(kept, 4U << 20U);
+    EXPECT_EQ(take_all(q).size(), places);
+    add(q, "after the ring was freed");
+    EXPECT_EQ(take_all(q), texts{"after the ring was freed"});
+}
+
+TEST(message_queue, puts_an_event_in_the_place_of_a_dropped_message) {
+    message_queue q;
+    add(q, "1");
+    const auto dropped = q.skip();
+    add_gap(q, "later");
+    add(q, "3");
+    q.insert_event(dropped, {.what = {.what = message_kind::gap, .channel = "place"}});
+    q.insert_event(std::nullopt, {.what = {.what = message_kind::gap, .channel = "front"}});
+    EXPECT_EQ(take_all(q), (texts{"gap in front", "1", "gap in place", "gap in later", "3"}));
 }
 
 TEST(message_queue, gives_nothing_of_an_earlier_message_with_a_later_one) {
