@@ -1,7 +1,7 @@
 // A hundred channels of three shards, a steady publisher, and one fault after the other: every channel is live again
-// soon after the servers are, every message that was missed lies in a gap that was told, nothing comes twice or out of
-// order (see pubsub_world.hpp for what servers do by themselves). Two subscribers look on: one that waits, and one with
-// a handler, in different protocols.
+// soon after the servers are, every message that was missed lies in a gap that was told, no node brings one twice or
+// out of order (see pubsub_world.hpp for what servers do by themselves). Two subscribers look on: one that waits, and
+// one with a handler, in different protocols.
 //
 // VALKEYXX_SOAK_ROUNDS: how often all faults come, 1 by default.
 #include <gtest/gtest.h>
