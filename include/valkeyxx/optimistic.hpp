@@ -10,6 +10,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstdint>
+#include <exception>
 #include <optional>
 #include <utility>
 
@@ -38,6 +39,11 @@ class optimistic_course {
 
     /// The attempt sends this transaction, whose commands may have retry().
     void sends(const transaction& t) noexcept;
+    /// `build` has thrown. An `exception` becomes the result. True: inconsistent reads may be the reason, so the
+    /// attempt has to run an empty transaction, and pass its result to checked().
+    bool threw(const std::exception_ptr& thrown, result<pipeline_result>& done);
+    /// A conflict replaces what `build` has thrown. Otherwise throws that again, unless it is in `done`.
+    void checked(result<pipeline_result> check, result<pipeline_result>& done);
     /// Whether the attempt has failed and another one has to follow after delay(). Replaces a redirect for keys of
     /// another slot with `cross_slot`, and a temporary failure that has lasted for too long with `timed_out`.
     /// @param harmless  what the attempt has done can safely be repeated
@@ -61,6 +67,8 @@ class optimistic_course {
     std::chrono::microseconds delay_{};
     std::uint16_t watched_;                // the slot
     std::optional<retry_on> own_retries_;  // of the last transaction
+    bool is_empty_ = false;                // the last transaction
+    std::exception_ptr thrown_;            // between threw() and checked()
 };
 
 /// WATCH for these keys.
@@ -71,9 +79,11 @@ command<void> watch(const strings& keys);
 /// Watches the keys, which must be in one slot. Then calls `build(session&, transaction&)`, which reads in the session
 /// and fills the transaction, and runs the transaction. If a watched key has changed in the meantime, it starts again
 /// with a new session. It also does so after a redirect, a lost connection or another temporary failure, unless
-/// a write may have run. What `build` writes in the session is written again by each attempt. An empty transaction is
-/// not sent; its result is empty. The result is that of the last attempt, so `build` should forget the handles of
-/// earlier ones.
+/// a write may have run. What `build` writes in the session is written again by each attempt. The result is that of the
+/// last attempt, so `build` should forget the handles of earlier ones.
+///
+/// A changed key also counts if `build` leaves the transaction empty or throws, since it may have decided so from
+/// inconsistent reads. If it may have written in the session, such a conflict fails the call without another attempt.
 ///
 /// Errors: `transaction_conflict` after the last attempt; `timed_out` if temporary failures last for
 /// `config::command_timeout`; `cross_slot` if other keys are in other slots; errors of the transaction and of commands
@@ -99,10 +109,10 @@ result<pipeline_result> try_optimistic(client& c, const strings& watched, Build 
             VALKEYXX_TRY {
                 build(*s, t);
                 course.sends(t);
-                if (!t.empty()) done = s->try_execute(t);
+                done = s->try_execute(t);
             }
-            VALKEYXX_CATCH(const exception&) {
-                done = detail::caught_error();
+            VALKEYXX_CATCH(...) {
+                if (course.threw(std::current_exception(), done)) course.checked(s->try_execute(transaction{}), done);
             }
         }
         if (!course.again(done, *s)) return done;

@@ -9,6 +9,7 @@
 //   auto done = co_await vk::optimistic(cluster, keys, build);
 #pragma once
 
+#include <exception>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,12 +40,17 @@ boost::asio::awaitable<result<pipeline_result>> try_optimistic(async_client& c, 
         if (!watching) {
             done = watching.error();
         } else {
+            bool needs_check = false;
             try {
                 co_await build(s, t);
                 course.sends(t);
-                if (!t.empty()) done = co_await s.try_execute(std::move(t), boost::asio::use_awaitable);
-            } catch (const exception& e) {
-                done = e.error();
+                done = co_await s.try_execute(std::move(t), boost::asio::use_awaitable);
+            } catch (...) {
+                needs_check = course.threw(std::current_exception(), done);
+            }
+            if (needs_check) {
+                auto check = co_await s.try_execute(transaction{}, boost::asio::use_awaitable);
+                course.checked(std::move(check), done);
             }
         }
         if (!course.again(done, s)) co_return done;

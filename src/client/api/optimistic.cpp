@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <exception>
+#include <utility>
 
 #include "base/later.hpp"
 #include "client/engine/requests/transaction.hpp"
@@ -19,11 +21,41 @@ using namespace std::chrono_literals;
 constexpr std::chrono::microseconds shortest{100};
 constexpr std::chrono::microseconds longest{20'000};
 
+// Unlike a failure of the connection or the node, such as MOVED or LOADING.
+bool may_depend_on_data(const error& why) {
+    if (why.may_have_run()) return false;
+    if (why == errc::server_error) return !routing::is_waited_out(why, retry_on::everything);
+    return why == errc::unexpected_reply || why == errc::invalid_argument;
+}
+
 }  // namespace
 
 void optimistic_course::sends(const transaction& t) noexcept {
     const command_facts& facts = transaction_access::facts(t);
     own_retries_ = facts.own_retries ? std::optional{static_cast<retry_on>(facts.retries)} : std::nullopt;
+    is_empty_ = t.empty();
+}
+
+bool optimistic_course::threw(const std::exception_ptr& thrown, result<pipeline_result>& done) {
+    try {
+        std::rethrow_exception(thrown);
+    } catch (const exception& e) {
+        done = e.error();
+        return may_depend_on_data(e.error());
+    } catch (...) {
+        thrown_ = thrown;
+        return true;
+    }
+}
+
+void optimistic_course::checked(result<pipeline_result> check, result<pipeline_result>& done) {
+    const std::exception_ptr thrown = std::exchange(thrown_, nullptr);
+    is_empty_ = true;
+    if (!check && check.error() == errc::transaction_conflict) {
+        done = std::move(check);
+    } else if (thrown) {
+        std::rethrow_exception(thrown);
+    }
 }
 
 bool optimistic_course::again(result<pipeline_result>& done, bool harmless, const config& settings, time_point now) {
@@ -36,8 +68,9 @@ bool optimistic_course::again(result<pipeline_result>& done, bool harmless, cons
             why.command(), why.node(), why.attempts(), why.executed());
         return false;
     }
-    // After a conflict it is certain what has run, and build() must expect to be called again.
-    const bool may_repeat = (harmless || why == errc::transaction_conflict);
+    // After a conflict it is certain what has run, and build() must expect to be called again. But one that writes
+    // only in the session may have caused the conflict itself, and would then write once for each try.
+    const bool may_repeat = (harmless || (why == errc::transaction_conflict && !is_empty_));
     if (!may_repeat) return false;
     if (retries_ < settings.max_retries && routing::is_waited_out(why, own_retries_.value_or(settings.retries))) {
         return wait_out(done, settings, now);

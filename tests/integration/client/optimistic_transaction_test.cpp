@@ -73,6 +73,86 @@ TEST_P(optimistic_transactions, are_begun_again_if_a_script_has_read) {
     EXPECT_EQ(c.execute(get("scripted")), "6");
 }
 
+// Moves the money between the two reads of the first attempt, which therefore sees none.
+struct transfer {
+    explicit transfer(const config& settings) : other{settings} {
+        other.execute(mset({{"{ada}cash", "0"}, {"{ada}savings", "100"}}));
+    }
+    void between_reads() {
+        if (++attempts == 1) other.execute(mset({{"{ada}cash", "100"}, {"{ada}savings", "0"}}));
+    }
+    void decide(int total, int how) {
+        seen = total;
+        if (total == 0 && how == 1) throw std::runtime_error{"no money"};
+        if (total == 0 && how == 2) throw exception{error{errc::invalid_argument, "no money"}};
+    }
+
+    cluster other;
+    const std::vector<std::string> keys{"{ada}cash", "{ada}savings"};
+    int attempts = 0;
+    int seen = -1;
+};
+
+TEST_P(optimistic_transactions, that_write_nothing_or_throw_are_begun_again_after_inconsistent_reads) {
+    cluster c{settings};
+    for (const int how : {0, 1, 2}) {
+        transfer money{settings};
+        const auto done = optimistic(c, money.keys, [&](session& s, transaction&) {
+            const int cash = s.execute(get("{ada}cash").as<int>());
+            money.between_reads();
+            money.decide(cash + s.execute(get("{ada}savings").as<int>()), how);
+        });
+        EXPECT_EQ(done.size(), 0U);
+        EXPECT_EQ(money.attempts, 2) << how;
+        EXPECT_EQ(money.seen, 100) << how;
+    }
+}
+
+TEST_P(optimistic_transactions, in_coroutines_are_begun_again_after_inconsistent_reads) {
+    async_cluster c{settings};
+    for (const int how : {0, 1, 2}) {
+        transfer money{settings};
+        const auto build = [&](async_session& s, transaction&) -> asio::awaitable<void> {
+            const int cash = co_await s.execute(get("{ada}cash").as<int>(), asio::use_awaitable);
+            money.between_reads();
+            const int savings = co_await s.execute(get("{ada}savings").as<int>(), asio::use_awaitable);
+            money.decide(cash + savings, how);
+        };
+        const auto give_up = [](async_session&, transaction&) -> asio::awaitable<void> {
+            throw std::runtime_error{"mine"};
+            co_return;
+        };
+        asio::io_context loop;
+        auto running = asio::co_spawn(loop, optimistic(c, money.keys, build), asio::use_future);
+        loop.run();
+        EXPECT_EQ(running.get().size(), 0U);
+        EXPECT_EQ(money.seen, 100) << how;
+        auto throwing = asio::co_spawn(loop, optimistic(c, money.keys, give_up), asio::use_future);
+        loop.restart();
+        loop.run();
+        EXPECT_THROW(static_cast<void>(throwing.get()), std::runtime_error);
+    }
+}
+
+TEST_P(optimistic_transactions, that_write_only_in_the_session_are_not_repeated_for_their_own_conflict) {
+    cluster c{settings};
+    c.execute(del("own"));
+    const auto done = try_optimistic(c, {"own"}, [](session& s, transaction&) { s.execute(incr("own")); });
+    EXPECT_EQ(done.error(), errc::transaction_conflict);
+    EXPECT_EQ(c.execute(get("own")), "1");
+}
+
+TEST_P(optimistic_transactions, do_not_run_what_a_function_has_queued_before_it_throws) {
+    cluster c{settings};
+    const auto build = [](session& s, transaction&) {
+        s.execute(raw("MULTI"));
+        s.execute(raw("SET", "queued", "1"));
+        throw std::runtime_error{"mine"};
+    };
+    EXPECT_THROW(static_cast<void>(optimistic(c, {"queued"}, build)), std::runtime_error);
+    EXPECT_EQ(c.execute(get("queued")), std::nullopt);
+}
+
 TEST_P(optimistic_transactions, begun_again_follow_their_slot) {
     settings = with_usual_timers(settings);
     cluster c{settings};

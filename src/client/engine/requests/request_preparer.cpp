@@ -146,6 +146,8 @@ bool request_preparer::prepare_special(request& r) {
                                        "it changes the state of the connection, which is shared: run it in a session");
     if (session != nullptr && session->in_multi() && r.fills_buffer())
         return engine_.refuse_argument(r, "after MULTI it is only queued, so it cannot have into(): use a transaction");
+    if (session != nullptr && session->in_multi() && how == handling::transaction)
+        return engine_.refuse_argument(r, "the session is after MULTI already: send EXEC or DISCARD first");
     if (how == handling::refreshes && session != nullptr)
         return engine_.refuse_argument(r, "it cannot run in a session");
     return accepts_reach(r);
