@@ -1,6 +1,8 @@
 // The commands of the group "connection", and their replies.
 #include <valkeyxx/commands/connection.hpp>
 
+#include <string>
+
 #include "commands/arguments.hpp"
 #include "commands/lines.hpp"
 
@@ -37,19 +39,28 @@ class filter_words {
   public:
     filter_words(arguments& args, bool negated) : args_{args}, negated_{negated} {}
 
-    void text(std::string_view word, std::string_view value) {
-        if (!value.empty()) args_ << name(word) << value;
+    void text(std::string_view word, std::optional<std::string_view> value) {
+        if (!value) return;
+        if (value->empty()) refuse_empty(word);
+        args_ << name(word) << *value;
     }
-    void ids(std::span<const std::int64_t> all) {
-        if (all.empty()) return;
+    void ids(std::optional<std::span<const std::int64_t>> all) {
+        if (!all || (negated_ && all->empty())) return;
+        if (all->empty()) refuse_empty("NOT-ID");
         args_ << name("NOT-ID");
-        for (std::int64_t id : all) args_ << id;
+        for (std::int64_t id : *all) args_ << id;
     }
     void number(std::string_view word, std::optional<std::int64_t> value) {
         if (value) args_ << name(word) << *value;
     }
 
   private:
+    // Without the condition, the command would select more connections than were meant.
+    [[noreturn]] void refuse_empty(std::string_view word) const {
+        const std::string why = "the condition " + std::string{name(word)} +
+                                " of a client_filter is empty: give it a value, or leave it out if any value will do";
+        refuse(why.c_str());
+    }
     [[nodiscard]] std::string_view name(std::string_view negated) const {
         return negated_ ? negated : negated.substr(std::string_view{"NOT-"}.size());
     }
@@ -60,7 +71,7 @@ class filter_words {
 
 void add_filter(arguments& args, bool negated, const client_filter& filter) {
     filter_words words{args, negated};
-    words.text("NOT-TYPE", word_of(filter.type));
+    if (filter.type != client_type::any) words.text("NOT-TYPE", word_of(filter.type));
     words.ids(filter.ids);
     words.text("NOT-USER", filter.user);
     words.text("NOT-ADDR", filter.addr);

@@ -164,7 +164,12 @@ command<std::string> latency_doctor() {
     return arguments{}.as<std::string>(command_id::latency_doctor, keys_of::none);
 }
 
+command<std::int64_t> latency_reset() {
+    return arguments{}.as<std::int64_t>(command_id::latency_reset, keys_of::none);
+}
+
 command<std::int64_t> latency_reset(const strings& events) {
+    if (events.empty()) detail::refuse("LATENCY RESET: the list of events is empty; to reset all, pass no list");
     return without_keys<std::int64_t>(command_id::latency_reset, events);
 }
 

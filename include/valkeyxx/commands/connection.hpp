@@ -101,24 +101,25 @@ struct connected_client {
 /// The types of connections.
 enum class client_type : std::uint8_t { any, normal, primary, replica, pubsub };
 
-/// Selects connections for CLIENT LIST and CLIENT KILL; all given conditions have to be met. An empty text or list is
-/// no condition: before client_kill, check that one from elsewhere is not empty. Servers before Valkey 9.0 support
-/// fewer of them: CLIENT LIST either `type` or `ids`, CLIENT KILL all up to `older_than`, with one ID.
+/// Selects connections for CLIENT LIST and CLIENT KILL; all given conditions have to be met. A text or list that is
+/// given must not be empty. Servers before Valkey 9.0 support fewer conditions: CLIENT LIST either `type` or `ids`,
+/// CLIENT KILL all up to `older_than`, with one ID.
 struct client_filter {
     client_type type = client_type::any;
-    std::span<const std::int64_t> ids = {};  ///< any of these IDs; the span must be valid until the command is created
-    std::string_view user = {};
-    std::string_view addr = {};                           ///< the address of the peer, "host:port"
-    std::string_view laddr = {};                          ///< the address of the server
+    /// Any of these IDs. The span must be valid until the command is created. In `except`, it may be empty.
+    std::optional<std::span<const std::int64_t>> ids = {};
+    std::optional<std::string_view> user = {};
+    std::optional<std::string_view> addr = {};            ///< the address of the peer, "host:port"
+    std::optional<std::string_view> laddr = {};           ///< the address of the server
     std::optional<std::chrono::seconds> older_than = {};  ///< connected for longer than this
     std::optional<std::chrono::seconds> idle = {};        ///< idle for at least this long
-    std::string_view name = {};
-    std::string_view flags = {};  ///< has all of these flags: https://valkey.io/commands/client-list
-    std::string_view lib_name = {};
-    std::string_view lib_ver = {};
+    std::optional<std::string_view> name = {};
+    std::optional<std::string_view> flags = {};  ///< has all of these flags: https://valkey.io/commands/client-list
+    std::optional<std::string_view> lib_name = {};
+    std::optional<std::string_view> lib_ver = {};
     std::optional<std::int64_t> db = {};
-    std::string_view capa = {};  ///< has all of these capabilities
-    std::string_view ip = {};    ///< the IP address of the peer
+    std::optional<std::string_view> capa = {};  ///< has all of these capabilities
+    std::optional<std::string_view> ip = {};    ///< the IP address of the peer
 };
 
 /// Options of CLIENT LIST.
@@ -127,7 +128,7 @@ struct client_list_options {
 };
 
 /// Returns the connections of the node. Example: `client_list({.type = client_type::pubsub})` Throws
-/// `exception` with `invalid_argument` if `except` has `older_than` or `idle`.
+/// `exception` with `invalid_argument` if a condition is empty, or if `except` has `older_than` or `idle`.
 /// Source: https://valkey.io/commands/client-list
 [[nodiscard]] command<std::vector<connected_client>> client_list(client_filter which = {},
                                                                  client_list_options options = {});
@@ -143,7 +144,7 @@ struct client_kill_options {
 };
 
 /// Closes connections of the node and returns how many. Example: `client_kill({.user = "eve"})` Throws `exception` with
-/// `invalid_argument` if there is no condition, or if `except` has `older_than` or `idle`.
+/// `invalid_argument` if there is no condition or an empty one, or if `except` has `older_than` or `idle`.
 /// Source: https://valkey.io/commands/client-kill
 [[nodiscard]] command<std::int64_t> client_kill(client_filter which, client_kill_options options = {});
 

@@ -303,10 +303,14 @@ template <std::convertible_to<std::string_view>... More>
 /// Source: https://valkey.io/commands/latency-doctor
 [[nodiscard]] command<std::string> latency_doctor();
 
-/// Resets the latencies of all or of the given events on all nodes of a cluster, or else on the primary. Returns how
-/// many events were reset.
+/// Resets the latencies of all events on all nodes of a cluster, or else on the primary. Returns how many events were
+/// reset.
 /// Source: https://valkey.io/commands/latency-reset
-[[nodiscard]] command<std::int64_t> latency_reset(const strings& events = {});
+[[nodiscard]] command<std::int64_t> latency_reset();
+
+/// The same for the given events. Throws `exception` with `invalid_argument` if there are none.
+/// Source: https://valkey.io/commands/latency-reset
+[[nodiscard]] command<std::int64_t> latency_reset(const strings& events);
 template <std::convertible_to<std::string_view>... More>
 [[nodiscard]] command<std::int64_t> latency_reset(std::string_view event, const More&... more) {
     return latency_reset(strings{event, std::string_view{more}...});

@@ -154,6 +154,23 @@ TEST_P(commands, client_kill_ends_those_that_match) {
     EXPECT_EQ(thrown_by([&] { return client_list({}, {.except = {.idle = 1h}}); }), errc::invalid_argument);
 }
 
+TEST_P(commands, an_empty_condition_is_refused_and_does_not_select_all) {
+    const std::string nobody;
+    const std::vector<std::int64_t> none;
+    for (const auto text : {&client_filter::user, &client_filter::addr, &client_filter::laddr, &client_filter::name,
+                            &client_filter::flags, &client_filter::lib_name, &client_filter::lib_ver,
+                            &client_filter::capa, &client_filter::ip}) {
+        client_filter empty{.type = client_type::normal};
+        empty.*text = nobody;
+        EXPECT_EQ(thrown_by([&] { return client_kill(empty); }), errc::invalid_argument);
+        EXPECT_EQ(thrown_by([&] { return client_kill({.user = "eve"}, {.except = empty}); }), errc::invalid_argument);
+        EXPECT_EQ(thrown_by([&] { return client_list(empty); }), errc::invalid_argument);
+    }
+    EXPECT_EQ(thrown_by([&] { return client_kill({.ids = none, .user = "eve"}); }), errc::invalid_argument);
+    EXPECT_EQ(client_kill({.user = "eve"}, {.except = {.ids = none}}).encoded().bytes(),
+              client_kill({.user = "eve"}).encoded().bytes());
+}
+
 TEST_P(commands, connections_are_found_by_what_is_true_of_them) {
     const target node = on((run(ping()), *node_for("k")));
     auto one = server_of("k").admin();

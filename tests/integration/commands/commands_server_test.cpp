@@ -260,6 +260,7 @@ TEST_P(commands, latencies_are_told_and_forgotten) {
     EXPECT_GE(history.back().took, 1ms);
     EXPECT_EQ(client().execute(latency_graph("command"), node).substr(0, 9), "command -");
     EXPECT_NE(client().execute(latency_doctor(), node).find("command"), std::string::npos);
+    EXPECT_EQ(thrown_by([] { return latency_reset(std::vector<std::string>{}); }), errc::invalid_argument);
     EXPECT_EQ(run(latency_reset({"fork"})), 0);
     EXPECT_EQ(run(latency_reset("command", "fork")), 1);
     EXPECT_TRUE(client().execute(latency_latest(), node).empty());
