@@ -277,8 +277,11 @@ class [[nodiscard]] command {
     ///
     /// The buffer must exist, and must not be used otherwise, from the start of each call to its result. After that the
     /// client never touches it. Only the bytes that the result counts have a meaning: a call that fails may have
-    /// written a part. If the buffer is too small, the call fails with `unexpected_reply` and error::needed_size(),
-    /// although the command has run. docs/commands.md says which replies are copied nevertheless.
+    /// written a part. If the buffer is too small, the call fails with `unexpected_reply` and error::needed_size().
+    /// docs/commands.md says which replies are copied nevertheless.
+    ///
+    /// Throws `exception` with `invalid_argument` unless the client knows that the value stays at the server: for
+    /// writes such as GETDEL and LPOP (except GETEX), for scripts that may write, and for unknown commands.
     ///
     /// execute_each() refuses such a command, and so does a session in which you have sent MULTI yourself.
     [[nodiscard]] command<std::optional<std::size_t>> into(std::span<char> buffer) const

@@ -263,6 +263,14 @@ void encoded_command::destroy_stored_memory() noexcept {
 }
 
 void encoded_command::reply_into(std::span<char> buffer) {
+    // GETEX changes only the time to live, so its value can be read again.
+    const listed_command& info = *facts_.info;
+    const bool keeps_value = info.changes_nothing || info.has(command_flags::readonly) || info.id == command_id::getex;
+    if (!keeps_value && facts_.how != handling::moved_from) {
+        throw exception{error{errc::invalid_argument,
+                              name() + ": into() is only for known reads, since the reply of a write would be lost if "
+                                       "the buffer is too small; read it as a std::string"}};
+    }
     detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
     with.buffer = buffer;
     set_bytes(bytes(), &with);

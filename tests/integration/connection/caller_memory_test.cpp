@@ -26,6 +26,7 @@
 #include "support/server_report.hpp"
 
 #include <valkeyxx/cancel.hpp>
+#include <valkeyxx/script.hpp>
 
 namespace valkeyxx::testing::caller_memory_test {
 namespace {
@@ -93,6 +94,23 @@ TEST(caller_memory, that_is_too_small_gives_the_needed_size) {
             EXPECT_EQ(done[inside].error().needed_size(), size);
         }
     });
+}
+
+TEST(caller_memory, is_refused_for_a_reply_that_cannot_be_read_again) {
+    std::string buffer(8, '.');
+    const script pop{"return redis.call('LPOP', KEYS[1])"};
+    for (const command<value>& write :
+         {cmd::getdel("k").as<value>(), cmd::lpop("k").as<value>(), cmd::spop("k").as<value>(), pop.call({"k"}),
+          raw("getset", "k", "v"), raw("SET", "k", "v", "GET").repeatable(), raw("BLMOVE", "k", "k", "LEFT", "LEFT", 0),
+          raw("JSON.ARRPOP", "k"), raw("FCALL", "pop", 0), raw("UNKNOWN.POP", "k")}) {
+        EXPECT_THROW(static_cast<void>(write.into(buffer)), exception) << write.encoded().name();
+    }
+    client c{to_server()};
+    c.execute(cmd::set("kept", "abc"));
+    const script read{"return redis.call('GET', KEYS[1])"};
+    for (const command<value>& harmless :
+         {raw("GETEX", "kept", "EX", 1000), raw("ECHO", "abc"), read.call_ro({"kept"})})
+        EXPECT_EQ(c.execute(harmless.into(buffer)), 3U) << harmless.encoded().name();
 }
 
 TEST(caller_memory, takes_only_strings) {

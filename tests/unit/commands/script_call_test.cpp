@@ -101,8 +101,8 @@ TEST(script_call, keeps_the_text_through_copies_moves_and_assignments) {
 
 TEST(script_call, keeps_the_text_and_the_buffer_with_a_name_in_any_order) {
     std::array<char, 8> buffer{};
-    const auto call = script{"return 'a'"}.call<std::string>({"k"});
-    const std::string whole = request({"EVAL", "return 'a'", "1", "k"});
+    const auto call = script{"return 'a'"}.call_ro<std::string>({"k"});
+    const std::string whole = request({"EVAL_RO", "return 'a'", "1", "k"});
     EXPECT_EQ(with_text(call.into(buffer).encoded()), whole);
     EXPECT_EQ(with_text(call.exactly_once("n", 1s).encoded()), whole + request({"n", "1000"}));
     for (const auto& named : {call.into(buffer).exactly_once("n", 1s), call.exactly_once("n", 1s).into(buffer)}) {
