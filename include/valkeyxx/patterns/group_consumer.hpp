@@ -79,8 +79,8 @@ struct consumer_options {
     std::chrono::milliseconds stop_timeout{1000};
     /// Part of its name in XINFO CONSUMERS, such as the host name. Need not be unique.
     std::string label = {};
-    /// Gets what the consumer copes with: failed commands, failed jobs, lost leases, deleted entries and groups. May be
-    /// called from several threads at once.
+    /// Gets what the consumer copes with: failed commands, failed jobs, lost leases, deleted entries and streams. May
+    /// be called from several threads at once.
     std::function<void(const error&)> on_error = {};
 };
 
@@ -111,8 +111,8 @@ class group_consumer {
 
     /// Calls `work(const job&)` for each entry, on threads of the consumer, until stop() is called or the caller's
     /// `cancel_scope` is cancelled. `work` returns void or `result<void>`; an exception or an error fails the attempt.
-    /// An object runs once. Goes on through outages. Throws `exception` for errors that last, such as NOPERM and
-    /// WRONGTYPE, after the running jobs have ended. The threads have the signal mask of the caller.
+    /// An object runs once. Goes on through outages. Throws `exception` for errors that last, such as NOPERM, WRONGTYPE
+    /// and a destroyed group, after the running jobs have ended. The threads have the signal mask of the caller.
     template <class Work>
     void run(Work work) {
         try_run(std::move(work)).value();

@@ -46,7 +46,7 @@ local function retry_after(pause, id, attempts) assign(id, 'valkeyxx:1:' .. paus
 // first attempt is stored as 0 deliveries, so that acknowledge_lua cannot mistake it for that one, however late it
 // runs.
 constexpr auto take_lua = R"lua(
-local count, check, highest = tonumber(ARGV[3]), ARGV[4] == '1', ARGV[7]
+local count, check, highest = tonumber(ARGV[3]), ARGV[4] == '1', ARGV[8]
 local taken, goes_on, met_suspect = {}, false, 0
 local function has_room() return #taken < count and bytes_left > 0 end
 local function is_above_highest(id)
@@ -64,9 +64,9 @@ local function claim(entry, attempt, is_suspect)
 end
 
 local function check_pending()
-  local lease, max_attempts, takes_suspect = tonumber(ARGV[8]), tonumber(ARGV[9]), ARGV[10] == '1'
-  local from_owner, from_id, held, looks_left = ARGV[11], ARGV[12], {}, 200
-  for i = 13, #ARGV do held[ARGV[i]] = true end
+  local lease, max_attempts, takes_suspect = tonumber(ARGV[9]), tonumber(ARGV[10]), ARGV[11] == '1'
+  local from_owner, from_id, held, looks_left = ARGV[12], ARGV[13], {}, 200
+  for i = 14, #ARGV do held[ARGV[i]] = true end
   local function consider(id, attempt, has_paused)
     -- One death is rarely the fault of an entry, so a second attempt is only suspect if it is the last.
     local is_suspect = not has_paused and attempt > 1 and attempt >= math.min(3, max_attempts) and attempt <= max_attempts
@@ -123,8 +123,18 @@ local function check_pending()
   return false
 end
 
-local creates, state, last_id, read_id = ARGV[5] == '1', 0, '', nil
-local function missing() return {{}, {}, '', false, 0, 1} end
+-- Whether a new group at the beginning of the stream would get no entry that the former group has delivered.
+local function may_create()
+  local delivered = ARGV[5]
+  if delivered == '0-0' or redis.call('XLEN', stream) == 0 then return true end
+  if redis.call('XRANGE', stream, '-', delivered, 'COUNT', 1)[1] then return false end
+  -- The stream is new, unless that entry was only trimmed. Servers before version 7 do not tell.
+  local info = by_name(redis.call('XINFO', 'STREAM', stream))
+  return (info['entries-added'] or info.length) == info.length
+end
+
+local creates, state, last_id, read_id = ARGV[6] == '1', 0, '', nil
+local function missing() return {{}, {}, '', false, 0, may_create() and 1 or 3} end
 if (creates or check) and not find_group() then
   if not creates then return missing() end
   redis.call('XGROUP', 'CREATE', stream, group, '0', 'MKSTREAM')
@@ -132,7 +142,7 @@ end
 if check then goes_on = check_pending() end
 local is_known = false
 while has_room() and not goes_on and last_id == '' do
-  local step = math.min(count - #taken, math.max(ARGV[6], #taken + 1))
+  local step = math.min(count - #taken, math.max(ARGV[7], #taken + 1))
   local new = redis.pcall('XREADGROUP', 'GROUP', group, me, 'COUNT', step, 'STREAMS', stream, '>')
   if new and new.err then return find_group() and new or missing() end
   new = new and new[1][2] or {}
@@ -145,7 +155,8 @@ while has_room() and not goes_on and last_id == '' do
 end
 return {taken, problems, last_id, goes_on, met_suspect, state}
 )lua";
-static_assert(group_state::missing == group_state{1} && group_state::gone_back == group_state{2});
+static_assert(group_state::missing == group_state{1} && group_state::gone_back == group_state{2} &&
+              group_state::destroyed == group_state{3});
 
 // Reads no entry. An error of XPENDING, such as for a missing group, is left to update_lua.
 constexpr auto acknowledge_lua = R"lua(
@@ -285,9 +296,9 @@ command<value> group_commands::call(const script& code, std::vector<std::string>
 
 command<take_reply> group_commands::take(const take_request& wanted, bool one_suspect, const held_jobs& held) const {
     static const base::immortal<script> code{std::string{shared_lua} + take_lua};
-    std::vector<std::string> arguments{std::to_string(wanted.count), wanted.check ? "1" : "0",
-                                       wanted.creates_group ? "1" : "0", std::to_string(wanted.first_step),
-                                       wanted.highest_id};
+    std::vector<std::string> arguments{
+        std::to_string(wanted.count),     wanted.check ? "1" : "0",          wanted.delivered_id,
+        wanted.creates_group ? "1" : "0", std::to_string(wanted.first_step), wanted.highest_id};
     if (wanted.check) {
         const auto& [owner, id] = wanted.from;
         arguments.insert(arguments.end(), {std::to_string(options_.lease.count()),

@@ -29,14 +29,16 @@ struct take_request {
     bool check = false;
     check_position from = {};
     bool creates_group = true;
-    int first_step = 1;              ///< how many new entries are read before their size is known
-    std::string highest_id = "0-0";  ///< of all jobs so far that were known by their ID
+    std::string delivered_id = "0-0";  ///< of an entry that the group has delivered or skipped, if one is known
+    int first_step = 1;                ///< how many new entries are read before their size is known
+    std::string highest_id = "0-0";    ///< of all jobs so far that were known by their ID
 };
 
 enum class group_state : std::uint8_t {
     usual,
-    missing,
+    missing,    ///< and the stream is missing, empty or new, so the group can be created again
     gone_back,  ///< it has delivered an entry as new whose ID is not above `highest_id`
+    destroyed,  ///< it is missing, and the stream has entries that may be finished
 };
 
 struct take_reply {

@@ -39,6 +39,9 @@ class reading_plan {
         for (const auto& one : reply.taken) {
             if (one->is_known_by_id) next_.highest_id = one->entry.id;
         }
+        if (next_.creates_group) next_.delivered_id = "0-0";
+        if (!reply.taken.empty()) next_.delivered_id = reply.taken.back()->entry.id;
+        if (!reply.last_id.empty()) next_.delivered_id = reply.last_id;
         if (asked.check) checked(reply, now);
     }
 

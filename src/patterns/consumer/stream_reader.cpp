@@ -34,8 +34,13 @@ task<result<void>> stream_reader::read(int count) {
         state_.tell(reply.error());
         co_return result<void>{};
     }
+    if (reply->group == group_state::destroyed) {
+        co_return about_group(
+            "has disappeared, so it is not known which entries are finished. Create it with XGROUP "
+            "CREATE at the ID after which jobs should run; a new consumer would run all entries");
+    }
     result<void> waited;
-    // So reports do not pile up, and on_error can stop the consumer before it creates a group again.
+    // So reports do not pile up.
     if (tell_of(*reply)) waited = co_await state_.tasks->wait(time_point::max(), state_.stopping, state_.all_told());
     if (waited && !reply->last_id.empty()) waited = co_await await_entry(reply->last_id);
     co_return waited;
@@ -48,11 +53,15 @@ bool stream_reader::tell_of(const take_reply& reply) {
     if (!is_missing && (reply.group == group_state::usual || has_told_of_group_)) return !reply.problems.empty();
     has_told_of_group_ = true;
     const char* const what =
-        is_missing ? "has disappeared, alone or with its stream. It is created again, and all entries of the stream run"
+        is_missing ? "has disappeared. It is created again, since the stream has no entry that is known to have run"
                    : "delivers earlier IDs again: it was created again, set back, or has lost deliveries in a failover";
-    state_.tell(error{errc::unexpected_reply,
-                      "the group '" + commands_.group() + "' of the stream '" + commands_.stream() + "' " + what});
+    state_.tell(about_group(what));
     return true;
+}
+
+error stream_reader::about_group(const char* what) const {
+    return error{errc::unexpected_reply,
+                 "the group '" + commands_.group() + "' of the stream '" + commands_.stream() + "' " + what};
 }
 
 task<result<void>> stream_reader::await_entry(std::string last_id) {

@@ -32,6 +32,7 @@ class stream_reader {
     task<result<void>> await_entry(std::string last_id);
     /// Returns whether there was anything to tell.
     bool tell_of(const take_reply& reply);
+    [[nodiscard]] error about_group(const char* what) const;
     void hand_out(int reserved, const held_jobs& taken);
 
     std::size_t stream_;

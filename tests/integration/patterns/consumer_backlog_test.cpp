@@ -65,16 +65,46 @@ TEST_P(consumer_backlog, batch_above_the_limit_for_replies_gets_smaller) {
     await_error("max_reply_bytes");
 }
 
-TEST_P(consumer_backlog, group_that_disappears_is_reported_before_its_entries_run_again) {
+TEST_P(consumer_backlog, group_that_is_destroyed_fails_the_run_and_no_finished_job_runs_again) {
     options.check_interval = 10ms;
     add();
+    running_consumer consumer{*this, options, expect_attempt(1)};
+    await_all_finished();
+    db.execute(xgroup_destroy("jobs", "g"));
+    EXPECT_NE(consumer.join().error().text().find("the group 'g' of the stream 'jobs' has disappeared"),
+              std::string::npos);
+    EXPECT_EQ(runs, 1);
+    EXPECT_TRUE(db.execute(xinfo_groups("jobs")).empty());
+}
+
+TEST_P(consumer_backlog, job_that_another_consumer_has_finished_does_not_run_again_after_trimming) {
+    options.check_interval = 10ms;
+    add();
+    if (db.execute(xinfo_stream("jobs")).entries_added == 0) GTEST_SKIP() << "needs a server that counts added entries";
+    running_consumer busy{*this, options, hold_and(expect_attempt(1))};
+    held.await_entry();
+    const std::string second = add();
+    db.execute(xreadgroup("g", "other", "jobs", ">"));
+    db.execute(xack("jobs", "g", second));
+    db.execute(xtrim("jobs", {.max_length = 1}));
+    db.execute(xgroup_destroy("jobs", "g"));
+    held.release();
+    EXPECT_FALSE(busy.join());
+    EXPECT_EQ(runs, 1);
+}
+
+TEST_P(consumer_backlog, stream_that_is_deleted_and_filled_again_gets_a_new_group) {
+    options.check_interval = 10ms;
+    db.execute(xadd("jobs", "1-1", {{"n", "1"}}));
     const running_consumer consumer{*this, options, expect_attempt(1)};
     await_all_finished();
-    EXPECT_EQ(errors().find("the group"), std::string::npos);
-    db.execute(xgroup_destroy("jobs", "g"));
-    poll_until("the second run", [&] { return runs == 2; });
-    EXPECT_NE(errors().find("the group 'g' of the stream 'jobs' has disappeared"), std::string::npos);
+    transaction anew;
+    anew.add(del("jobs"));
+    anew.add(xadd("jobs", "2-1", {{"n", "2"}}));
+    db.execute(anew).throw_first_error();
     await_all_finished();
+    EXPECT_EQ(runs, 2);
+    await_error("It is created again");
 }
 
 TEST_P(consumer_backlog, job_does_not_acknowledge_another_entry_with_its_id) {
@@ -88,6 +118,7 @@ TEST_P(consumer_backlog, job_does_not_acknowledge_another_entry_with_its_id) {
                                     }};
     held.await_entry();
     db.execute(del("jobs"));
+    await_error("It is created again");
     db.execute(xadd("jobs", "1-1", {{"n", "2"}}));
     second.await_entry();
     held.release();

@@ -108,10 +108,21 @@ TEST_P(consumer_outage, entry_that_gets_the_id_of_one_that_a_failover_lost_still
     held.await_entry(2);
 }
 
+TEST_P(consumer_outage, failover_that_loses_the_group_but_not_the_entries_fails_the_run) {
+    db.execute(xadd("jobs", {{"n", "1"}}).confirmed_by(1));
+    servers.stall_replication("jobs");
+    running_consumer consumer{*this, options, expect_attempt(1)};
+    await_all_finished();
+    servers.kill_primary("jobs");
+    servers.fail_over("jobs");
+    EXPECT_NE(consumer.join().error().text().find("has disappeared"), std::string::npos);
+    EXPECT_EQ(runs, 1);
+}
+
 TEST_P(consumer_outage, creates_the_group_again) {
     const running_consumer consumer{*this, options, expect_attempt(1)};
     for (int i = 0; i < 2; ++i) {
-        add();
+        db.execute(xadd("jobs", std::to_string(i + 1) + "-0", {{"n", "7"}}));
         await_all_finished();
         db.execute(del("jobs"));
     }
