@@ -54,6 +54,8 @@ constexpr listed_command module_entry(std::size_t row) {
     if (entry.id == module_id("VRANDMEMBER")) entry.tips = command_tips::nondeterministic_output;
     if (entry.id == module_id("JSON.NUMINCRBY") || entry.id == module_id("JSON.NUMMULTBY"))
         entry.hint = [](std::string_view) { return detail::reply_hint{.rounded_numbers = true}; };
+    if (entry.id == module_id("JSON.TYPE"))  // of RedisJSON and Dragonfly, in RESP3
+        entry.hint = [](std::string_view) { return detail::reply_hint{.wrapped_matches = true}; };
     return entry;
 }
 

@@ -115,6 +115,7 @@ struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
 template <class T>
 struct valkeyxx::detail::hinted_reply<valkeyxx::commands::json_matches<T>> {
     static result<commands::json_matches<T>> from(reply_view v, reply_hint hint) {
+        if (hint.wrapped_matches && v.is_aggregate() && v.size() == 1 && !v[0].is_string()) v = v[0];
         if (is_wide_integer<T> && hint.rounded_numbers) {
             if (const auto exact = require_exact_integers(v); !exact) return exact.error();
         }
@@ -139,24 +140,26 @@ namespace valkeyxx::commands {
 /// Stores a whole document.
 [[nodiscard]] command<void> json_set(std::string_view key, const json_argument& json);
 
-/// Replaces the values at the path, or adds a member to an object. Returns false if `when` is not met.
+/// Replaces the values at the path, or adds a member to an object. Returns whether it has written: false if `when` is
+/// not met, or if the path selects no place.
 ///
-/// True does not prove a write: valkey-json also reports success if a filter, wildcard, slice or `..` selects nothing,
-/// or an index meets no array, whatever `when` is. To know, use json_set_if_match().
+/// If the path has more than names, such as an index or a filter, this is the call of a `script`, and needs the rights
+/// `+eval +evalsha +json.type +json.set`. Throws `exception` with `invalid_argument` if the last name of the path has
+/// `/` or `~`, since valkey-json cannot add such a member.
 [[nodiscard]] command<bool> json_set(std::string_view key, std::string_view path, const json_argument& json,
                                      set_if when = set_if::always);
 
-/// Like json_set(), but writes and returns true only if the path selects an existing value. With a filter, that is a
-/// compare-and-set: `json_set_if_match("order:1", "$.items[?(@.state==1)].state", 2)`. It is the call of a `script`,
-/// and needs the rights `+eval +evalsha +json.type +json.set`.
+/// Like json_set(), but writes only if the path selects an existing value. With a filter, that is a compare-and-set:
+/// `json_set_if_match("order:1", "$.items[?(@.state==1)].state", 2)`. It is always the call of a `script`.
 [[nodiscard]] command<bool> json_set_if_match(std::string_view key, std::string_view path, const json_argument& json);
 
-/// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
+/// Sets values in several documents at once, or fails without writing any. As with json_set(), it is the call of a
+/// `script` if a path has more than names; it then takes at most 2,500 updates. A path with more than names and indexes
+/// from 0 must select an existing value. Errors: `cross_slot` if the keys are in different slots.
 ///
-/// If an update removes the path of a later one, valkey-json up to 1.0.2 crashes, and later versions skip it. Throws
-/// `exception` with `invalid_argument` if the list shows that. It cannot where a filter or a negative index decides.
-/// Those versions can also crash if `$` is followed by a path of the same key with more than names, indexes, wildcards
-/// and filters like `[?(@.id==7)]`, or with a missing part. For such lists, use json_set() in a transaction.
+/// If a key occurs more than once, its paths must have only names and indexes from 0, as in `$.items[0].id`. None may
+/// be `$`, or lead into the value of an earlier update. Other lists could crash valkey-json 1.0.2, and throw
+/// `exception` with `invalid_argument`: use json_set() in a transaction.
 [[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
 
 /// Returns the whole document; nullopt if the key does not exist.

@@ -1,41 +1,24 @@
-// How a write to one JSON path affects a later one, without knowing the stored document.
+// What the text of a JSON path tells about the place that it selects.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace valkeyxx::detail {
 
-struct json_step {
-    enum class kind : std::uint8_t {
-        member,    ///< of an object
-        element,   ///< of an array
-        wildcard,  ///< either
-        filter,    ///< elements of an array; for any other value, that value itself
-        descent,   ///< `..`: any number of levels
-    };
-
-    kind is;
-    std::optional<std::string_view> name{};  ///< of a member; nullopt for several, or one with escapes
-    std::optional<std::int64_t> index{};     ///< of an element; nullopt for several
-    std::string_view in_brackets{};          ///< as written; empty after a dot
+/// A path with only single names and indexes from 0, such as `$.items[0]["id"]`.
+struct fixed_json_path {
+    std::vector<std::string> steps;     ///< in one spelling: `.items`, `[0`, `.id`
+    std::size_t end_of_last_index = 0;  ///< the size of `$.items[0]`; 0 if it has only names
 };
 
-/// The steps after the `$` with which `path` begins. They refer to `path`. Wrong syntax is left to the server.
-std::vector<json_step> json_steps(std::string_view path);
+/// Nullopt for any other path, and in doubt. `path` begins with `$`.
+std::optional<fixed_json_path> as_fixed(std::string_view path);
 
-/// Whether `earlier` may select a value that contains the place of `later`. In doubt, true.
-bool may_select_parent(std::span<const json_step> earlier, std::span<const json_step> later);
-
-/// Whether JSON.SET at `later` fails after `json` was written at `earlier`, whatever the document was. In doubt, false.
-bool surely_removes_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later);
-
-/// Does to the text `document` what JSON.SET does, if the path has only single names and indexes, wildcards and filters
-/// such as `[?(@.id==7)]`, and there is a place for it everywhere. Otherwise returns false.
-bool set_in_text(std::string& document, std::span<const json_step> path, std::string_view json);
+/// The name of the member with which the path ends, as it is written; empty if it ends with another step.
+std::string_view last_name_in(std::string_view path) noexcept;
 
 }  // namespace valkeyxx::detail

@@ -1,6 +1,4 @@
 // The little of JSON that the client reads and writes itself: strings, and where the elements of an array end.
-#include "commands/modules/json_text.hpp"
-
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -76,28 +74,21 @@ bool may_be_rounded(std::string_view number) noexcept {
     return as_double(n - 1) == n || as_double(n + 1) == n;
 }
 
-}  // namespace
-
-std::string_view detail::without_json_space(std::string_view text) noexcept {
+std::string_view without_json_space(std::string_view text) noexcept {
     constexpr std::string_view space = " \t\r\n";
     text.remove_prefix(std::min(text.find_first_not_of(space), text.size()));
     return text.substr(0, text.find_last_not_of(space) + 1);
 }
 
-std::vector<std::string_view> detail::json_parts(std::string_view json) {
-    std::vector<std::string_view> parts;
-    do {
-        json.remove_prefix(1);
-        const std::size_t end = end_of_json_value(json);
-        if (const auto part = without_json_space(json.substr(0, end)); !part.empty()) parts.push_back(part);
-        json.remove_prefix(end);
-    } while (json.starts_with(',') || json.starts_with(':'));
-    return parts;
-}
+}  // namespace
 
 result<void> detail::require_exact_integers(reply_view reply) {
-    const std::string_view text = reply.text();
-    if (!text.starts_with('[') || std::ranges::none_of(json_parts(text), may_be_rounded)) return {};
+    if (!reply.is_string()) return {};
+    std::vector<resp::node> room;
+    const auto numbers = json_elements(reply, room);
+    if (!numbers) return numbers.error();
+    if (std::none_of(numbers->begin(), numbers->end(), [](reply_view n) { return may_be_rounded(n.text()); }))
+        return {};
     return error{errc::unexpected_reply,
                  "the server may have rounded the result, which is 2^53 or more in size: "
                  "read the exact number with json_get()"};
@@ -136,7 +127,7 @@ std::string commands::json_quote(std::string_view text) {
 
 result<std::string> commands::json_unquote(std::string_view json) {
     const auto wrong = [] { return error{errc::invalid_argument, "the JSON text is not a valid string"}; };
-    json = detail::without_json_space(json);
+    json = without_json_space(json);
     if (!json.starts_with('"')) return wrong();
     json.remove_prefix(1);
     std::string text;

@@ -2,10 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <optional>
-#include <random>
 
 #include "module_servers.hpp"
-#include "routing/request_text.hpp"
 
 #include <valkeyxx/codec.hpp>
 #include <valkeyxx/modules/json.hpp>
@@ -133,88 +131,86 @@ TEST_P(json, a_rounded_sum_is_also_refused_when_it_comes_from_a_record) {
     EXPECT_EQ(c.execute(json_get<std::int64_t>("k", "$.n")).at(0), 9007199254740995);
 }
 
-TEST_P(json, valid_updates_of_a_key_work_as_single_commands_do) {
+// Paths of every kind, of which some select nothing in the sample.
+const texts& sample_paths() {
+    static const texts all{"$",
+                           "$.o",
+                           "$['o'].p",
+                           "$.o.p.q",
+                           "$.o.new",
+                           "$.o.v.new",
+                           "$.none.new",
+                           "$.o.*",
+                           "$.*.new",
+                           "$..q",
+                           "$..none",
+                           "$.o['p','v']",
+                           "$.o['x','y']",
+                           "$.a",
+                           "$.a[0]",
+                           "$.a[0].new",
+                           "$.a[5]",
+                           "$.a[1].p.q",
+                           "$.o[0]",
+                           "$.o[0].new",
+                           "$.a[-1].p",
+                           "$.a[0:2]",
+                           "$.a[4:6]",
+                           "$.a[*].v",
+                           "$.a[?(@.v==1)]",
+                           "$.a[?(@.v==1)].v",
+                           "$.a[?(@.v==1)].new",
+                           "$.a[?(@.v==2)].v"};
+    return all;
+}
+
+constexpr const char* sample = R"({"a":[{"v":1,"p":{"q":1}},{"v":3,"p":{"q":1}}],"o":{"v":1,"p":{"q":1}}})";
+
+TEST_P(json, set_returns_true_exactly_if_it_has_written) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no NX and XX";
+    for (const std::string& path : sample_paths()) {
+        for (const set_if when : {set_if::always, set_if::exists, set_if::does_not_exist}) {
+            c.execute(json_set("k", sample));
+            const bool said = c.try_execute(json_set("k", path, 7, when)).value_or(false);
+            EXPECT_EQ(said, c.execute(json_get("k")) != sample) << path << ' ' << static_cast<int>(when);
+        }
+    }
+    c.execute(json_set("k", sample));
+    EXPECT_TRUE(c.execute(json_set("k", "$.a[?(@.v==1)].new", 7)));
+    EXPECT_FALSE(c.execute(json_set("k", "$.a[?(@.v==2)].v", 7)));
+}
+
+TEST_P(json, two_updates_of_a_key_are_both_written_or_neither) {
     if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no paths that match as those of valkey-json";
-    const texts paths{"$",
-                      "$.",
-                      "$.o",
-                      "$['o'].p",
-                      "$.o.p.q",
-                      "$.o.*",
-                      "$.*",
-                      "$.*.p",
-                      "$..p",
-                      "$.o..q",
-                      "$.o['p','v']",
-                      "$.a",
-                      "$.a[0]",
-                      "$.a[-1].p",
-                      "$.a[1].p.q",
-                      "$.a[0:2]",
-                      "$.a[0,1].p",
-                      "$.a[*].v",
-                      "$.a[?(@.v==1)]",
-                      "$.a[?(@.v==1)].p.q",
-                      "$.a[*][?(@.v==1)].p",
-                      "$.o.v",
-                      "$.o[?(@.v==1)]",
-                      "$.o[?(@.v==1)].p",
-                      "$.o[?(@.v==2)].x",
-                      "$.a[?(@.v==2)].x",
-                      "$.a[?(@.v==2)]",
-                      "$.o[?(@.v==2)].x.y",
-                      "$.a[?(@.v==$.o.v)].p"};
-    const auto reset = json_set("k", R"({"a":[{"v":1,"p":{"q":1}},{"v":3,"p":{"q":1}}],"o":{"v":1,"p":{"q":1}}})");
-    std::size_t compared = 0;
-    const auto works = [&](const json_update& u) { return c.try_execute(json_set("k", u.path, u.json)).has_value(); };
-    const auto compare = [&](const std::vector<json_update>& updates) {
-        std::string trace;
-        bool is_valid = true;  // for a plain JSON.MSET: each works on the stored document, and in its turn
-        for (const json_update& update : updates) {
-            trace += update.path + " = " + update.json + "; ";
-            c.execute(reset);
-            is_valid &= works(update);
-        }
-        SCOPED_TRACE(trace);
-        c.execute(reset);
-        for (const json_update& update : updates) is_valid &= works(update);
-        if (!is_valid) return;  // version 1.0.2 may crash
-        const auto in_turn = c.execute(json_get("k"));
-        const auto together = json_mset(updates);
-        const auto words = routing::words_of(together.encoded().bytes());
-        if (words.at(2) == "$" && words.size() > 4) return;  // here, too
-        c.execute(reset);
-        c.execute(together);
-        ASSERT_EQ(c.execute(json_get("k")), in_turn);
-        ++compared;
-    };
-    const texts values{
-        "2", "{}", "[]", "[{}]", R"({"p":{}})", R"({"v":2})", R"({"a":[{"v":2},{"v":1,"p":{}}],"o":{"v":1,"p":{}}})"};
-    std::mt19937 dice{static_cast<unsigned>(GetParam())};
-    for (const std::string& first : paths) {
-        for (const std::string& last : paths) {
-            for (const std::string& text : values) {
-                const json_update between{"k", paths[dice() % paths.size()], values[dice() % values.size()]};
-                ASSERT_NO_FATAL_FAILURE(compare({{"k", first, text}, {"k", last, "7"}}));
-                ASSERT_NO_FATAL_FAILURE(compare({{"k", first, text}, between, {"k", last, "7"}}));
+    int written = 0;
+    for (const std::string& first : sample_paths()) {
+        for (const std::string& last : sample_paths()) {
+            SCOPED_TRACE(std::string{first}.append(" ").append(last));
+            const std::vector<json_update> updates{{"k", first, "7"}, {"k", last, "8"}};
+            c.execute(json_set("k", sample));
+            try {
+                c.execute(json_mset(updates));
+            } catch (const exception&) {
+                ASSERT_EQ(c.execute(json_get("k")), sample);
+                continue;
             }
+            const auto together = c.execute(json_get("k"));
+            c.execute(json_set("k", sample));
+            for (const json_update& update : updates) EXPECT_TRUE(c.execute(json_set("k", update.path, update.json)));
+            EXPECT_EQ(c.execute(json_get("k")), together);
+            ++written;
         }
     }
-    EXPECT_GT(compared, paths.size() * paths.size());
+    EXPECT_GT(written, 40);
 }
 
-TEST_P(json, a_whole_document_and_then_its_parts_are_set) {
-    for (const char* part : {"$.a[0].v", "$.a[*].v", "$.a[?(@.v==1)].v"}) {
-        c.execute(json_mset({{"k", "$", R"({"a":[{"v":1}]})"}, {"k", part, "2"}}));
-        EXPECT_EQ(c.execute(json_get("k")), R"({"a":[{"v":2}]})") << part;
-    }
-}
-
-TEST_P(json, a_missing_path_after_a_filter_fails_all_updates) {
-    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no error for such a path";
-    c.execute(json_set("k", R"([{"v":1}])"));
-    EXPECT_FALSE(c.try_execute(json_mset({{"k", "$[?(@.v==1)]", "null"}, {"k", "$[5].b", "3"}})));
-    EXPECT_EQ(c.execute(json_get("k")), R"([{"v":1}])");
+TEST_P(json, a_filter_that_selects_nothing_fails_all_updates) {
+    c.execute(json_set("l", R"([{"v":1}])"));
+    EXPECT_EQ(c.try_execute(json_mset({{"k", "$.n", "2"}, {"l", "$[?(@.v==2)].v", "3"}})).error(), errc::server_error);
+    EXPECT_EQ(c.execute(json_get<int>("k", "$.n")).at(0), 1);
+    c.execute(json_mset({{"k", "$.n", "2"}, {"l", "$[?(@.v==1)].v", "3"}}));
+    EXPECT_EQ(c.execute(json_get<int>("k", "$.n")).at(0), 2);
+    EXPECT_EQ(c.execute(json_get("l")), R"([{"v":3}])");
 }
 
 TEST_P(json, clearing_also_resets_strings_and_booleans) {

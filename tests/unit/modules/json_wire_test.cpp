@@ -123,88 +123,65 @@ TEST(json_wire, only_the_command_decides_whether_a_number_may_be_rounded) {
     EXPECT_EQ(recorded.value().reply.at(0), 9007199254740996);
 }
 
-struct two_updates {
-    const char* first;
-    const char* json;
-    const char* second;
-};
+TEST(json_wire, types_are_read_with_and_without_an_array_around_them) {
+    const std::string two = array({bulk("integer"), bulk("string")});
+    for (const std::string& reply : {two, array({two})})
+        EXPECT_EQ(answered(json_type("k", "$.*"), reply).value(), (texts{"integer", "string"}));
+    for (const std::string& reply : {nil(), array({}), array({"_\r\n"}), array({array({})})})
+        EXPECT_TRUE(answered(json_type("k", "$.*"), reply).value().empty()) << reply;
+    EXPECT_EQ(answered(json_type("k", "$"), array({bulk("null")})).value(), texts{"null"});
+    EXPECT_EQ(answered(json_objkeys("k", "$"), array({two})).value().size(), 1U);
+}
 
-TEST(json_wire, an_update_that_removes_the_path_of_a_later_one_is_refused) {
-    const std::vector<two_updates> all{{"$", "{}", "$.a.b"},
-
-                                       {"$.a", "1", "$.a.b"},
-                                       {"$['a']", "[]", R"($.[ "a" ].b)"},
-                                       {"$.a", R"({"b":1})", "$.a.b.c"},
-                                       {"$.a", "[1]", "$.a[1]"},
-                                       {"$.a", "[1]", "$.a[-2]"},
-                                       {"$.a", "{}", "$.a[0:1]"},
-                                       {"$.a[0:2]", "1", "$.a[1].b"},
-                                       {"$.a[-1, 1]", "1", "$.a[1].b"},
-                                       {"$['b','a']", "1", "$.a.b"},
-                                       {"$.*", "1", "$.a.b"},
-                                       {"$..b", "1", "$.a.b.c"}};
-    for (const two_updates& u : all) {
-        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}}))
-            << u.first << ' ' << u.second;
-        EXPECT_TRUE(sent(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})).starts_with("JSON.MSET"));
+TEST(json_wire, only_a_path_of_names_is_set_without_a_script) {
+    for (const char* path : {"$", "$.a", "$.a-b.é", R"($["*.[0]"]['"'].c)", R"($["a/b"].c)"}) {
+        EXPECT_TRUE(sent(json_set("k", path, 1)).starts_with("JSON.SET")) << path;
+        EXPECT_TRUE(sent(json_mset({{"k", path, "1"}})).starts_with("JSON.MSET")) << path;
+    }
+    for (const char* path : {"$.", "$.*", "$..a", "$.a[0]", "$[-1]", "$[0:1]", "$['a','b']", "$[?(@.u=='a/b')].c", "$[",
+                             "$['", "$['a'", "$[]", "$]", "$a", R"($["a\"]"])"}) {
+        EXPECT_TRUE(sent(json_set("k", path, 1)).starts_with("EVALSHA")) << path;
+        EXPECT_TRUE(sent(json_mset({{"k", path, "1"}})).starts_with("EVALSHA")) << path;
+    }
+    for (const char* path : {"$.a/b", "$[0]['a~b']", R"($["a/.b"])"}) {
+        VALKEYXX_EXPECT_REFUSED(json_set("k", path, 1)) << path;
+        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", path, "1"}})) << path;
     }
 }
 
-TEST(json_wire, a_path_can_be_restored_before_its_update) {
-    EXPECT_EQ(sent(json_mset({{"k", "$.a", "{}"}, {"k", "$.a.b", "{}"}, {"k", "$.a.b.c", "1"}})),
-              "JSON.MSET k $.a {} k $.a.b {} k $.a.b.c 1");
+using two_paths = std::pair<const char*, const char*>;
+
+TEST(json_wire, updates_of_one_key_are_refused_if_one_may_remove_the_path_of_another) {
+    for (const auto& [first, second] : std::vector<two_paths>{{"$", "$"},
+                                                              {"$", "$.a"},
+                                                              {"$.a", "$"},
+                                                              {"$.a", "$.a.b"},
+                                                              {"$['a']", R"($["a"][1])"},
+                                                              {"$.a[1]", "$['a'][01].b"},
+                                                              {"$.a[-1]", "$.a[0].b"},
+                                                              {"$.a[0:2]", "$.a[1].b"},
+                                                              {"$.*", "$.a.b"},
+                                                              {"$.b", "$..a"},
+                                                              {"$.a[?(@.v==1)]", "$.a[5].x"}}) {
+        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", first, "1"}, {"l", "$", "1"}, {"k", second, "2"}}))
+            << first << ' ' << second;
+        EXPECT_NO_THROW(static_cast<void>(json_mset({{"k", first, "1"}, {"l", second, "2"}})));
+    }
+}
+
+TEST(json_wire, other_updates_of_one_key_are_sent) {
+    for (const auto& [first, second] : std::vector<two_paths>{
+             {"$.a", "$.ab.c"}, {"$.a", "$.a"}, {"$.a.b", "$.a"}, {"$.a", "$['a.b']"}, {"$.a[1]", "$.a[10].b"}}) {
+        EXPECT_TRUE(sent(json_mset({{"k", first, "1"}, {"k", second, "2"}})).ends_with(std::string{second} + " 2"));
+    }
 }
 
 TEST(json_wire, many_updates_of_one_key_are_all_checked) {
     std::vector<json_update> all;
-    for (int i = 0; i < 20'000; ++i) {
-        all.push_back({"k", "$.a.m" + std::to_string(i), "1"});
-        all.push_back({"k", "$.b[?(@.id==" + std::to_string(i) + ")].n", std::to_string(i)});
-    }
+    for (int i = 0; i < 20'000; ++i) all.push_back({"k", "$.a.m" + std::to_string(i), "1"});
     EXPECT_EQ(routing::words_of(json_mset(all).encoded().bytes()).size(), 1 + 3 * all.size());
     all.push_back({"k", "$.a.m7.x", "1"});
     VALKEYXX_EXPECT_REFUSED(json_mset(all));
-}
-
-TEST(json_wire, other_updates_of_one_key_are_sent) {
-    const std::vector<two_updates> all{{"$.a", "1", "$.ab.c"},
-                                       {"$.a", "1", "$.a"},
-                                       {"$.a[?(@.v==1)]", "null", "$.a[5].x"},
-                                       {"$.a[-1]", "1", "$.a[0].b"},
-                                       {"$", R"({"a":[{"v":3}]})", "$.a[?(@.v>1)].v"},
-                                       {"$.a[0:2]", "1", "$.a[2].b"},
-                                       {"$.a[0]", "1", "$.a[1,2].b"},
-                                       {"$.a.b", "1", "$.a"},
-                                       {"$.a", "1", "$['a.b']"},
-                                       {"$.a[1]", "1", "$.a[10].b"},
-                                       {"$.a[*].b", "1", "$.a[*].c.d"},
-                                       {"$.a[?(@.n==1)].b", "1", "$.a[?(@.n==2)].b"},
-                                       {"$.a[?(@.n==1)].n", "3", "$.a[?(@.n==2)].n"},
-                                       {"$..a", "1", "$..b"},
-                                       {"$.a[0].id", "1", "$.a[?(@.uid==1)].b"},
-                                       {"$..a", "1", "$.b.c"},
-                                       {"$.a", "{}", "$.a.b"},
-                                       {"$.a", R"({ "x":":", "b" : [0,{}] })", "$.a.b[1].c"},
-                                       {"$[", "1", "$['"}};
-    for (const two_updates& u : all) {
-        EXPECT_EQ(json_mset({{"k", u.first, u.json}, {"k", u.second, "2"}}).encoded().bytes(),
-                  request({"JSON.MSET", "k", u.first, u.json, "k", u.second, "2"}));
-    }
-}
-
-TEST(json_wire, updates_that_a_whole_document_overwrites_are_left_out) {
-    EXPECT_EQ(sent(json_mset({{"k", "$.a", "1"}, {"l", "$", "2"}, {"k", "$", "3"}, {"k", "$", "4"}})),
-              "JSON.MSET l $ 2 k $ 4");
-}
-
-TEST(json_wire, parts_are_written_into_the_whole_document_before_them) {
-    const json_update whole{"k", "$", R"({"a":[1,{}],"b":2})"};
-    EXPECT_EQ(json_mset({whole, {"k", "$.a[-1].c", "3"}, {"k", "$['b']", "[4]"}, {"k", "$.d", "5"}}).encoded().bytes(),
-              request({"JSON.MSET", "k", "$", R"({"a":[1,{"c":3}],"b":[4],"d":5})"}));
-    for (const char* invalid : {"", R"(1,"admin":true)", "1]", "[1", "\"a", "1,"}) {
-        EXPECT_TRUE(sent(json_mset({whole, {"k", "$.b", invalid}})).ends_with(std::string{"k $.b "} + invalid))
-            << invalid;
-    }
 }
 
 }  // namespace
