@@ -37,9 +37,9 @@ struct options {
     std::int64_t offset = 0;              ///< hits to skip
     std::optional<std::int64_t> limit{};  ///< hits to return; by default 10, or the count of nearest()
     std::chrono::milliseconds timeout{};  ///< after which the server gives up; 0: its default
-    /// Fail if a shard fails or the time is up. Otherwise valkey-search by default returns the hits that it has,
-    /// without saying so. Other servers refuse this option.
-    bool all_shards = false;
+    /// Fail if a shard fails or the time is up. With false, valkey-search by default returns the hits that it has,
+    /// without saying so. For other servers, which refuse the option, set false: see docs/modules.md.
+    bool all_shards = true;
 };
 
 /// A document that matches, and the key that stores it.
@@ -110,6 +110,7 @@ namespace valkeyxx::commands {
 /// described structure is. For a whole JSON document it is read from the JSON text, which a map has under `$`.
 /// With nearest() and without `sort_by`, it sorts the hits by distance; `raw`, scripts and decode() do not. Throws
 /// `exception` with `invalid_argument` for `sort_by` together with `fields`, unless it names the distance.
+/// Errors: `unexpected_reply` if the server warns that hits may be missing, or if it has evidently ignored `sort_by`.
 /// Later commands on the connection wait for the search, so give a slow one apart().
 template <class Document = std::map<std::string, std::string>>
 [[nodiscard]] command<search::results<Document>> ft_search(std::string_view index, const search::query& what,

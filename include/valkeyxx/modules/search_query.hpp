@@ -53,13 +53,13 @@ class filter {
 [[nodiscard]] filter below(std::string_view field, double bound);
 
 /// A text field has all words of the text; an empty `field` means any text field. ASCII punctuation other than `_`
-/// and the backtick only separates words. The default stop words, such as "the", are left out, even if the index has
-/// its own. A text without other words matches nothing.
+/// and the backtick only separates words. The stop words of the index, such as "the", do not count. A text with only
+/// default stop words matches nothing.
 [[nodiscard]] filter words(std::string_view field, std::string_view text);
-/// Like words(), but they must follow each other.
+/// Like words(), but they must follow each other. Leaves out the default stop words, even if the index has its own.
 [[nodiscard]] filter phrase(std::string_view field, std::string_view text);
-/// Like words(), but the last one is only the beginning of a word, as while a user types. If the text has only stop
-/// words, the last one is kept.
+/// Like words(), but the last one is only the beginning of a word, as while a user types. If it is a default stop word,
+/// it is left out, unless all are.
 [[nodiscard]] filter prefix(std::string_view field, std::string_view text);
 
 /// A vector as a field of a hash stores it: in binary, little-endian. Throws if it is empty or not finite.

@@ -2,6 +2,7 @@
 #include <valkeyxx/modules/search.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <functional>
 
@@ -39,16 +40,52 @@ std::string query_text(const search::query& what) {
     return text + ']';
 }
 
-// For a request whose query ends with the KNN clause of query_text().
-std::string_view vector_field_in(std::string_view request) {
+// For a request of detail::ft_search().
+template <bool ByVector>
+detail::reply_hint hint_of_search(std::string_view request) {
     if (request.empty()) return {};  // the command was moved from
+    // With a field to sort by: FT.SEARCH index query SORTBY field order LIMIT offset
+    std::array<std::string_view, 8> words{};
     std::size_t at = 0;
     resp::read_header(request, at);
-    resp::read_word(request, at);  // the command
-    resp::read_word(request, at);  // the index
-    const std::string_view query = resp::read_word(request, at);
-    const std::string_view rest = query.substr(query.rfind('@') + 1);
-    return rest.substr(0, rest.find(' '));
+    for (std::string_view& word : words) word = at < request.size() ? resp::read_word(request, at) : "";
+    detail::reply_hint hint;
+    if (ByVector) {  // the query ends with the KNN clause of query_text()
+        const std::string_view rest = words[2].substr(words[2].rfind('@') + 1);
+        hint.vector_field = hash_of(rest.substr(0, rest.find(' ')));
+    }
+    if (words[3] == "SORTBY" && words[7] == "0") hint.sort_field = hash_of(words[4]);
+    return hint;
+}
+
+// RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts.
+detail::reply_hint hint_to_sort_by_distance(std::string_view request) {
+    detail::reply_hint hint = hint_of_search<true>(request);
+    hint.nearest_first = !request.empty();
+    return hint;
+}
+
+template <auto Hint>
+const listed_command& search_with() noexcept {
+    static const listed_command entry = [] {
+        listed_command made = info_of(module_id("FT.SEARCH"));
+        made.hint = Hint;
+        return made;
+    }();
+    return entry;
+}
+
+// valkey-search looks for the field to sort by under its name in the index, and leaves the order as it is if the hashes
+// have it under another one. Documents without the field come last, so the first page tells.
+bool is_unsorted(const search::results<reply_view>& found, detail::reply_hint hint) {
+    if (hint.sort_field == 0 || found.total < 2 || found.hits.empty()) return false;
+    return std::ranges::none_of(found.hits, [hint](const search::hit<reply_view>& hit) {
+        for (auto it = hit.document.begin(); it != hit.document.end(); ++it) {
+            const std::string_view name = (*it++).text();
+            if (name == "$" || hash_of(name) == hint.sort_field) return true;  // JSON documents are sorted in any case
+        }
+        return false;
+    });
 }
 
 // `fields` has an even size.
@@ -66,6 +103,12 @@ result<search::results<reply_view>> listed_hits(reply_view reply, bool with_fiel
     const auto wrong = [reply] { return detail::shape_error("the result of a search", reply); };
     if (reply.empty()) return wrong();
     const bool is_map = reply.kind() == value_kind::map;
+    // It warns after its timeout, if a prefix has too many words, and if it has run out of memory.
+    if (const reply_view warnings = is_map ? resp::field(reply, "warning") : reply_view{};
+        warnings.is_aggregate() && !warnings.empty()) {
+        return error{errc::unexpected_reply, "the search may lack hits, so narrow it or raise the server's limit: " +
+                                                 std::string{warnings[0].text()}};
+    }
     const auto total = (is_map ? resp::field(reply, "total_results") : reply[0]).as_integer();
     const reply_view list = is_map ? resp::field(reply, "results") : reply;
     if (!total || !list.is_aggregate() || (!is_map && with_fields && list.size() % 2 == 0)) return wrong();
@@ -94,19 +137,6 @@ void name_as_members(reply_view fields, std::vector<resp::node>& room) {
         node.at += 2;
         node.size -= 2;
     }
-}
-
-// RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts.
-template <bool Sorts>
-const listed_command& search_for_nearest() noexcept {
-    static const listed_command entry = [] {
-        listed_command made = info_of(module_id("FT.SEARCH"));
-        made.hint = [](std::string_view request) {
-            return detail::reply_hint{.nearest_first = Sorts, .vector_field = hash_of(vector_field_in(request))};
-        };
-        return made;
-    }();
-    return entry;
 }
 
 }  // namespace
@@ -140,10 +170,14 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     }
     args << "LIMIT" << how.offset << limit;
     add_if_set(args, "TIMEOUT", how.timeout.count());
-    args.when(how.all_shards, "ALLSHARDS");
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
+    args.when(how.all_shards, "ALLSHARDS");  // last: see routing/retry/all_shards_option.hpp
     encoded_command request = by_first(module_id("FT.SEARCH"), args).encoded();
-    if (by_vector) request.describe_by(how.sort_by.empty() ? search_for_nearest<true>() : search_for_nearest<false>());
+    if (!how.sort_by.empty()) {
+        request.describe_by(by_vector ? search_with<hint_of_search<true>>() : search_with<hint_of_search<false>>());
+    } else if (by_vector) {
+        request.describe_by(search_with<hint_to_sort_by_distance>());
+    }
     return request;
 }
 
@@ -155,6 +189,11 @@ result<search::results<reply_view>> detail::search_hits(reply_view reply, search
     }
     auto all = listed_hits(reply, true);
     if (!all) return all;
+    if (is_unsorted(*all, how.hint)) {
+        return error{errc::unexpected_reply,
+                     "the hits are not sorted, since none has the field of sort_by: valkey-search sorts hashes only by "
+                     "a field whose `name` is also its `source`"};
+    }
     for (search::hit<reply_view>& hit : all->hits) {
         hit.distance = distance_in(hit.document, how.hint);
         if (how.has_members) name_as_members(hit.document, room);

@@ -5,6 +5,7 @@
 #include <array>
 #include <bit>
 #include <cmath>
+#include <functional>
 #include <limits>
 #include <vector>
 
@@ -60,9 +61,11 @@ filter contradiction(std::string_view condition) {
 
 filter text_filter(std::string_view field, std::vector<std::string> terms, bool as_phrase) {
     const std::string in = field.empty() ? std::string{} : selector(field);
-    std::erase_if(terms, is_stop_word);
-    if (terms.empty()) return contradiction(in + "x");
+    // After another word, the server skips the stop words of the index. In a phrase, it does not.
+    const auto stops = std::ranges::stable_partition(terms, std::not_fn(is_stop_word));
+    if (stops.size() == terms.size()) return contradiction(in + "x");
     if (!as_phrase) return filter::of_syntax(in + joined(terms, ' ' + in));
+    terms.erase(stops.begin(), stops.end());
     // valkey-search adds later conditions to a phrase, even across parentheses. It does not add them to an OR.
     const filter exact = filter::of_syntax(in + '"' + joined(terms, " ") + '"');
     return filter::of_syntax(std::string{exact.text()}.append("|").append(exact.text()));
@@ -177,8 +180,11 @@ filter phrase(std::string_view field, std::string_view text) {
 filter prefix(std::string_view field, std::string_view text) {
     std::vector<std::string> terms = words_in(text);
     // A stop word at the end may be complete, and is then in no index. The other words decide, if there are any.
-    if (!terms.empty() && (!is_stop_word(terms.back()) || std::ranges::all_of(terms, is_stop_word)))
+    if (!terms.empty() && (!is_stop_word(terms.back()) || std::ranges::all_of(terms, is_stop_word))) {
         terms.back() += '*';
+    } else if (!terms.empty()) {
+        terms.pop_back();
+    }
     return text_filter(field, std::move(terms), false);
 }
 

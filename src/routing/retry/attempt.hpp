@@ -178,6 +178,13 @@ class attempt {
     /// this node would fail in the same way.
     step on_shut_out(router& routes, const retry_policy& policy);
 
+    /// The server does not know the last word of a search, so it gets the others: see all_shards_option.hpp.
+    step omit_all_shards() noexcept {
+        so_far_.omits_all_shards = true;
+        return sent_the_same_way();
+    }
+    [[nodiscard]] bool omits_all_shards() const noexcept { return so_far_.omits_all_shards; }
+
     /// The command has blocked for a slice of its time without a result. The next slice has all retries again.
     step next_slice(router& routes, const retry_policy& policy) noexcept {
         so_far_ = {.sends = so_far_.sends - 1, .may_have_run = so_far_.may_have_run};
@@ -295,6 +302,12 @@ class attempt {
         so_far_.whole = false;
         return {.act = action::send, .apart = so_far_.apart, .node = node};
     }
+    step sent_the_same_way() noexcept {
+        step s = sent_to(at_);
+        s.reading = so_far_.reading || subject_.by_reader;
+        s.asking = so_far_.asking;
+        return s;
+    }
     // Returns whether the command must be the reason why its connections end.
     bool note_cut(const loss& how) noexcept;
 
@@ -318,6 +331,7 @@ class attempt {
         bool in_loop : 1 = false;              // see pauses_in_loop()
         bool needs_primary : 1 = false;        // see was_refused_by_replica()
         bool needs_successor : 1 = false;      // it has no retries, and is only sent again if at_ has been replaced
+        bool omits_all_shards : 1 = false;     // omit_all_shards() was called
         std::uint8_t shut_out = 0;             // nodes that refuse the credentials
         std::uint8_t spared = 0;               // cuts that did not count, since many commands were before it
         std::uint8_t cuts = 0;  // consecutive connections that a server has closed with the command on them

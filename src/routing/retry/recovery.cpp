@@ -5,6 +5,7 @@
 
 #include "command_core/table.hpp"
 #include "routing/nodes/refusal.hpp"
+#include "routing/retry/all_shards_option.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -55,6 +56,8 @@ void seek_successor(redirect& said, const error_reply& reply, const router& rout
 }  // namespace
 
 sequel after_refusal(attempt& tried, const error_reply& reply, router& routes, const retry_policy& policy) {
+    if (!tried.omits_all_shards() && refuses_all_shards(reply.command, reply.request, reply.text))
+        return {.next = tried.omit_all_shards(), .why = comeback::refused};
     redirect said = reply.is_withheld ? redirect{.kind = rejection::read_only, .target = {}}
                                       : read_error_of(reply.command, reply.text, policy.retries);
     if (reply.demoted) seek_successor(said, reply, routes, policy);
@@ -143,9 +146,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
         if (so_far_.whole) return finish(verdict::reply);  // this error comes from the script itself
         // The scripts were flushed. The command did not run, and the node has no problem.
         if (++so_far_.retries > policy.max_retries) return finish(verdict::exhausted);
-        step s = sent_to(at_);
-        s.reading = so_far_.reading || subject_.by_reader;
-        s.asking = so_far_.asking;
+        step s = sent_the_same_way();
         s.lost_script = true;
         return s;
     }

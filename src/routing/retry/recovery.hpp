@@ -25,6 +25,7 @@ struct sequel {
 struct error_reply {
     const command_facts& command;
     std::string_view text;
+    std::string_view request{};
     node_id by = no_node;
     bool is_from_user = true;
     bool is_withheld = false;  ///< the client has refused it in the name of a replica: see primary_rule.hpp

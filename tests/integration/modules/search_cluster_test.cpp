@@ -63,7 +63,7 @@ struct search_cluster : ::testing::TestWithParam<int> {
 INSTANTIATE_TEST_SUITE_P(resp, search_cluster, ::testing::Values(2, 3));
 
 TEST_P(search_cluster, hits_of_all_shards_are_merged) {
-    EXPECT_EQ(c->execute(ft_search_keys("films", all, {.all_shards = true})).total, films);
+    EXPECT_EQ(c->execute(ft_search_keys("films", all)).total, films);
     EXPECT_EQ(found(all, {.sort_by = "year", .offset = 8, .limit = 4}), "f8f9f10f11");
     const auto near = search::nearest("place", std::array{3.25F}, 4);
     EXPECT_EQ(found(near, {}), "f3f4f2f5");
@@ -79,14 +79,14 @@ TEST_P(search_cluster, an_index_with_a_hash_tag_is_for_its_slot) {
     EXPECT_EQ(c->execute(ft_search_keys("plays{eu}", all)).keys, std::vector<std::string>{"p{eu}1"});
 }
 
-TEST_P(search_cluster, a_dead_shard_is_an_error_only_with_all_shards_or_a_timeout) {
+TEST_P(search_cluster, a_dead_shard_is_an_error_unless_some_shards_will_do) {
     valkey_server& asked = servers->node_serving(key_slot("films"));
     servers->primary((servers->shard_of(asked) + 1) % servers->shards()).kill9();
     EXPECT_EQ(c->try_execute(ft_search_keys("films", all, {.timeout = std::chrono::milliseconds{100}})).error(),
               errc::server_error);
     asked.admin()({"CONFIG", "SET", "search.coordinator-query-timeout-secs", "1"});
-    EXPECT_LT(c->execute(ft_search_keys("films", all)).total, films);
-    EXPECT_EQ(c->try_execute(ft_search_keys("films", all, {.all_shards = true})).error(), errc::server_error);
+    EXPECT_LT(c->execute(ft_search_keys("films", all, {.all_shards = false})).total, films);
+    EXPECT_EQ(c->try_execute(ft_search_keys("films", all)).error(), errc::server_error);
 }
 
 TEST_P(search_cluster, a_slow_search_holds_up_other_calls_unless_it_is_apart) {

@@ -50,7 +50,8 @@ struct searches : module_test {
             const std::array<Number, 2> vector{static_cast<Number>(i), 1};
             c.execute(hset("f" + std::to_string(i), "__user_score", -i, "place", search::vector_bytes(vector)));
         }
-        const auto twelve = ft_search("films", search::nearest("place", std::array<Number, 2>{3.25, 1}, 12));
+        const auto twelve = ft_search("films", search::nearest("place", std::array<Number, 2>{3.25, 1}, 12),
+                                      {.all_shards = !on_kvrocks()});
         const auto in = [&](auto several) {
             several.add(ping());
             const auto second = several.add(twelve);

@@ -47,5 +47,16 @@ TEST_P(text_search, finds_words_phrases_and_prefixes) {
     if (has_command("FT.DROPINDEX")) c.execute(ft_dropindex("plots"));
 }
 
+TEST_P(text_search, a_default_stop_word_counts_if_the_index_keeps_it) {
+    VALKEYXX_NEEDS_COMMAND("FT.SEARCH");
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no text fields";
+    c.execute(raw("FT.CREATE", "plots", "STOPWORDS", 1, "red", "SCHEMA", "plot", "TEXT"));
+    add("1", "The fox");
+    add("2", "A fox");
+    EXPECT_EQ(found(search::words("plot", "the fox")), "1");
+    EXPECT_EQ(found(search::prefix("plot", "a fo")), "2");
+    if (has_command("FT.DROPINDEX")) c.execute(ft_dropindex("plots"));
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::text_search_test

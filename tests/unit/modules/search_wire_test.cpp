@@ -26,21 +26,21 @@ TEST(search_wire, filters_keep_their_grouping) {
 
 TEST(search_wire, the_text_of_a_user_is_no_syntax) {
     EXPECT_EQ(tag("t", R"( a}|@b:{é =>$\ )").text(), R"((@t:{a\}\|\@b\:\{é\ \=\>\$\\}))");
-    EXPECT_EQ(words("t", "The red)|-@x:%fox*").text(), "(@t:red @t:x @t:fox)");
+    EXPECT_EQ(words("t", "The red)|-@x:%fox*").text(), "(@t:red @t:x @t:fox @t:The)");
     EXPECT_EQ(words("", "red=>[fox]").text(), "(red fox)");
     EXPECT_EQ(phrase("t", R"(red" | "fox\)").text(), R"(((@t:"red fox")|(@t:"red fox")))");
     EXPECT_EQ(prefix("t", "*red the").text(), "(@t:red)");
-    EXPECT_EQ(prefix("t", "in the").text(), "(@t:the*)");
+    EXPECT_EQ(prefix("t", "in the").text(), "(@t:the* @t:in)");
     EXPECT_EQ(prefix("t", "`red` fo").text(), "(@t:`red` @t:fo*)");
 }
 
-TEST(search_wire, sorts_only_whole_documents_and_can_demand_all_shards) {
+TEST(search_wire, sorts_only_whole_documents_and_can_do_without_some_shards) {
     const search::options sorted{.sort_by = "year"};
     const search::options with_fields{.fields = {"genre"}, .sort_by = "year"};
-    const search::options complete{.all_shards = true};
+    const search::options partial{.all_shards = false};
     VALKEYXX_EXPECT_REFUSED(ft_search_keys("i", {}, sorted));
     VALKEYXX_EXPECT_REFUSED(ft_search("i", {}, with_fields));
-    EXPECT_EQ(sent(ft_search("i", {}, complete)), "FT.SEARCH i * LIMIT 0 10 ALLSHARDS");
+    EXPECT_EQ(sent(ft_search("i", {}, partial)), "FT.SEARCH i * LIMIT 0 10");
 }
 
 TEST(search_wire, empty_input_matches_nothing) {
@@ -87,15 +87,15 @@ TEST(search_wire, indexes_have_the_documented_syntax) {
 }
 
 TEST(search_wire, searches_have_the_documented_syntax) {
-    EXPECT_EQ(sent(ft_search_keys("i", {})), "FT.SEARCH i * NOCONTENT LIMIT 0 10");
+    EXPECT_EQ(sent(ft_search_keys("i", {})), "FT.SEARCH i * NOCONTENT LIMIT 0 10 ALLSHARDS");
     EXPECT_EQ(sent(ft_search("i", tag("t", "a"), {{}, "n", sort_order::descending, 5, 2, std::chrono::seconds{1}})),
-              "FT.SEARCH i (@t:{a}) SORTBY n DESC LIMIT 5 2 TIMEOUT 1000");
+              "FT.SEARCH i (@t:{a}) SORTBY n DESC LIMIT 5 2 TIMEOUT 1000 ALLSHARDS");
     query near = nearest("v", point, 20, tag("t", "a"));
     near.ef_runtime = 50;
     EXPECT_EQ(sent(ft_search("i", near, {.fields = {"a"}})),
               "FT.SEARCH i <(@t:{a})=>[KNN 20 @v $vector EF_RUNTIME 50]> "
               "RETURN 2 __v_score a LIMIT 0 20 "
-              "PARAMS 2 vector AAAA DIALECT 2");
+              "PARAMS 2 vector AAAA DIALECT 2 ALLSHARDS");
 }
 
 TEST(search_wire, hits_are_read_from_arrays_and_maps) {
@@ -113,6 +113,29 @@ TEST(search_wire, hits_are_read_from_arrays_and_maps) {
     }
     EXPECT_EQ(answered(ft_search_keys("i", {}), array({integer(3), bulk("a"), bulk("b")})).value().keys,
               (std::vector<std::string>{"a", "b"}));
+}
+
+TEST(search_wire, a_warning_of_the_server_fails_the_search) {
+    const auto with = [](const std::string& warnings) {
+        return as_map(
+            array({bulk("results"), array({}), bulk("total_results"), integer(0), bulk("warning"), warnings}));
+    };
+    const std::string late = with(array({"+Timeout limit was reached\r\n"}));
+    EXPECT_TRUE(answered(ft_search("i", {}), late).error().text().ends_with("Timeout limit was reached"));
+    EXPECT_EQ(answered(ft_search_keys("i", {}), late).error(), errc::unexpected_reply);
+    EXPECT_TRUE(answered(ft_search("i", {}), with(array({}))));
+}
+
+TEST(search_wire, a_first_page_without_the_field_to_sort_by_is_an_error) {
+    const auto with = [](const char* field) {
+        return array({integer(2), bulk("a"), array({bulk(field), bulk("2")}), bulk("b"), array({})});
+    };
+    for (const query& what : {query{}, nearest("v", point, 2)}) {
+        EXPECT_EQ(answered(ft_search("i", what, {.sort_by = "year"}), with("made")).error(), errc::unexpected_reply);
+        EXPECT_TRUE(answered(ft_search("i", what, {.sort_by = "year"}), with("year")));
+        EXPECT_TRUE(answered(ft_search("i", what, {.sort_by = "year"}), with("$")));
+        EXPECT_TRUE(answered(ft_search("i", what, {.sort_by = "year", .offset = 10}), with("made")));
+    }
 }
 
 TEST(search_wire, a_whole_json_document_is_read_from_its_text) {
@@ -143,7 +166,9 @@ TEST(search_wire, the_description_of_an_index_is_read_by_name) {
 
 TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
     const auto keys_of = [](const auto& asked) {
-        const auto at = [](const char* distance) { return array({bulk("__v_score"), bulk(distance)}); };
+        const auto at = [](const char* distance) {
+            return array({bulk("__v_score"), bulk(distance), bulk("year"), bulk("1")});
+        };
         const auto reply = array({integer(3), bulk("c"), at("nan"), bulk("b"), at("10"), bulk("a"), at("9")});
         const auto found = answered(asked, reply).value();
         std::string all;
@@ -156,7 +181,7 @@ TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
     EXPECT_EQ(keys_of(ft_search("i", {})), "cnanb10a9");
     EXPECT_EQ(sent(ft_search_keys("i", nearest("v", point, 3), {.sort_by = "__v_score"})),
               "FT.SEARCH i <*=>[KNN 3 @v $vector]> NOCONTENT SORTBY __v_score ASC "
-              "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
+              "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2 ALLSHARDS");
 }
 
 TEST(search_wire, only_the_score_of_the_vector_field_is_the_distance) {

@@ -8,6 +8,7 @@
 #include "client/connection/wrapped_command.hpp"
 #include "command_core/script_request.hpp"
 #include "routing/record_query.hpp"
+#include "routing/retry/all_shards_option.hpp"
 
 namespace valkeyxx::clients {
 
@@ -31,6 +32,10 @@ void request_writer::write(request& r, bool asking) {
         transactions_.write(r);
     } else if (r.facts().how == handling::cached) {
         tracking_.write(r, asking);
+    } else if (r.route.attempt.omits_all_shards()) {
+        const std::string request = routing::without_all_shards(r.bytes());
+        out_.append(request);
+        r.position = mux_.add(&r, request.size());
     } else if (r.borrows()) {
         r.position = out_.add_large(r);
     } else {

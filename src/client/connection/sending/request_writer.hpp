@@ -35,7 +35,8 @@ class request_writer {
 
     /// Whether the request needs write(). Otherwise the send_buffer takes it as it is.
     [[nodiscard, gnu::always_inline]] static bool is_needed_for(const request& r, bool asking) noexcept {
-        return asking || r.facts().how >= handling::blocks || !r.is_from_user() || r.order.has_unnamed_keys;
+        return asking || r.facts().how >= handling::blocks || !r.is_from_user() || r.order.has_unnamed_keys ||
+               r.route.attempt.omits_all_shards();
     }
     void write(request& r, bool asking);
     /// For a request in flight that was given up. Returns whether the node may still run it.

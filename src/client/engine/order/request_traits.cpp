@@ -5,6 +5,7 @@
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/replication/replication.hpp"
+#include "routing/retry/all_shards_option.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -129,6 +130,8 @@ bool is_refusal(const request& r, reply_view reply) {
     if (r.is_wrapped() && r.wrapped()->is_refusal(reply.text())) return true;
     // The error of EXEC is only a consequence of that of a command.
     if (r.wire.transaction && r.wire.transaction->refusal) return !r.wire.transaction->multi_refused;
+    if (!r.route.attempt.omits_all_shards() && routing::refuses_all_shards(r.facts(), r.bytes(), reply.text()))
+        return true;
     return routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 

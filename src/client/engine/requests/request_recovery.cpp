@@ -198,6 +198,7 @@ void request_recovery::lost_by_proxy(request& r, std::string_view text) {
 routing::error_reply request_recovery::describe_reply(const request& r, std::string_view text, bool is_withheld) const {
     routing::error_reply reply{.command = r.facts(),
                                .text = text,
+                               .request = r.bytes(),
                                .by = r.wire.on->node(),
                                .is_from_user = r.is_from_user(),
                                .is_withheld = is_withheld};
