@@ -41,7 +41,12 @@ class optimistic_course {
     void sends(const transaction& t) noexcept;
     /// `build` has thrown. An `exception` becomes the result. True: inconsistent reads may be the reason, so the
     /// attempt has to run an empty transaction, and pass its result to checked().
-    bool threw(const std::exception_ptr& thrown, result<pipeline_result>& done);
+    /// Called in the handler for it. @param harmless  as for again()
+    bool threw(bool harmless, result<pipeline_result>& done);
+    template <class Session>
+    bool threw_in(const Session& in, result<pipeline_result>& done) {
+        return threw(in.harmless(), done);
+    }
     /// A conflict replaces what `build` has thrown. Otherwise throws that again, unless it is in `done`.
     void checked(result<pipeline_result> check, result<pipeline_result>& done);
     /// Whether the attempt has failed and another one has to follow after delay(). Replaces a redirect for keys of
@@ -83,7 +88,8 @@ command<void> watch(const strings& keys);
 /// last attempt, so `build` should forget the handles of earlier ones.
 ///
 /// A changed key also counts if `build` leaves the transaction empty or throws, since it may have decided so from
-/// inconsistent reads. If it may have written in the session, such a conflict fails the call without another attempt.
+/// inconsistent reads. If it may have written in the session, it is not called again: its exception is passed on, and
+/// a conflict fails the call, which may have run.
 ///
 /// Errors: `transaction_conflict` after the last attempt; `timed_out` if temporary failures last for
 /// `config::command_timeout`; `cross_slot` if other keys are in other slots; errors of the transaction and of commands
@@ -112,7 +118,7 @@ result<pipeline_result> try_optimistic(client& c, const strings& watched, Build 
                 done = s->try_execute(t);
             }
             VALKEYXX_CATCH(...) {
-                if (course.threw(std::current_exception(), done)) course.checked(s->try_execute(transaction{}), done);
+                if (course.threw_in(*s, done)) course.checked(s->try_execute(transaction{}), done);
             }
         }
         if (!course.again(done, *s)) return done;

@@ -263,9 +263,12 @@ void encoded_command::destroy_stored_memory() noexcept {
 }
 
 void encoded_command::reply_into(std::span<char> buffer) {
-    // GETEX changes only the time to live, so its value can be read again.
+    // GETEX changes only the time to live, and LMOVE leaves its element in a list. So their values can be read again.
+    constexpr std::array harmless{command_id::getex, command_id::lmove, command_id::blmove, command_id::rpoplpush,
+                                  command_id::brpoplpush};
     const listed_command& info = *facts_.info;
-    const bool keeps_value = info.changes_nothing || info.has(command_flags::readonly) || info.id == command_id::getex;
+    const bool keeps_value =
+        info.changes_nothing || info.has(command_flags::readonly) || std::ranges::contains(harmless, info.id);
     if (!keeps_value && facts_.how != handling::moved_from) {
         throw exception{error{errc::invalid_argument,
                               name() + ": into() is only for known reads, since the reply of a write would be lost if "

@@ -154,6 +154,8 @@ class router {
 
     /// The node for commands without keys: a primary if there is one. It stays the same until it is replaced.
     [[nodiscard]] node_id default_node() noexcept;
+    /// It stays the default node as long as one that the client has picked would.
+    void begin_with_default_node(node_id node) noexcept { default_ = node; }
     /// The user has chosen this node of the topology.
     void set_default_node(node_id node) noexcept { default_ = chosen_ = node; }
     /// The node for a command that changes the node which runs it, if no target names one: the default node if the user

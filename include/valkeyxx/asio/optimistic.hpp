@@ -9,7 +9,6 @@
 //   auto done = co_await vk::optimistic(cluster, keys, build);
 #pragma once
 
-#include <exception>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,7 +45,7 @@ boost::asio::awaitable<result<pipeline_result>> try_optimistic(async_client& c, 
                 course.sends(t);
                 done = co_await s.try_execute(std::move(t), boost::asio::use_awaitable);
             } catch (...) {
-                needs_check = course.threw(std::current_exception(), done);
+                needs_check = course.threw_in(s, done);
             }
             if (needs_check) {
                 auto check = co_await s.try_execute(transaction{}, boost::asio::use_awaitable);

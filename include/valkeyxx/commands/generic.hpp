@@ -174,7 +174,7 @@ struct copy_options {
                                              encoded_command::keys::none};
 }
 
-/// Returns a random key; nullopt if there is none. In a cluster, each shard that has keys is equally likely.
+/// Returns a random key; nullopt if there is none. In a cluster, it is of a random shard, whatever its size.
 /// Source: https://valkey.io/commands/randomkey
 [[nodiscard]] command<std::optional<std::string>> randomkey();
 

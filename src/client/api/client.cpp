@@ -46,8 +46,8 @@ void client::connect() {
         const auto answer = try_execute(commands::ping().retry(retries).as<value>());
         if (answer) return;
         const error& why = answer.error();
-        if (routing::is_busy(why) || !routing::has_reply(routing::outcome_of(why))) throw exception{why};
-        return;
+        if (!routing::is_busy(why) && routing::has_reply(routing::outcome_of(why))) return;
+        if (layout() == detail::layout::one_server) throw exception{why};
     }
     // ECHO goes to any node that answers. PING would go to each primary.
     const auto answer = try_execute(commands::echo({}).as<value>());

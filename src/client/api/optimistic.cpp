@@ -36,14 +36,15 @@ void optimistic_course::sends(const transaction& t) noexcept {
     is_empty_ = t.empty();
 }
 
-bool optimistic_course::threw(const std::exception_ptr& thrown, result<pipeline_result>& done) {
+bool optimistic_course::threw(bool harmless, result<pipeline_result>& done) {
     try {
-        std::rethrow_exception(thrown);
+        throw;
     } catch (const exception& e) {
         done = e.error();
-        return may_depend_on_data(e.error());
+        return harmless && may_depend_on_data(e.error());
     } catch (...) {
-        thrown_ = thrown;
+        if (harmless) thrown_ = std::current_exception();  // which is null if the thread is being cancelled
+        if (!thrown_) throw;
         return true;
     }
 }
@@ -70,8 +71,14 @@ bool optimistic_course::again(result<pipeline_result>& done, bool harmless, cons
     }
     // After a conflict it is certain what has run, and build() must expect to be called again. But one that writes
     // only in the session may have caused the conflict itself, and would then write once for each try.
-    const bool may_repeat = (harmless || (why == errc::transaction_conflict && !is_empty_));
-    if (!may_repeat) return false;
+    if (!harmless && why == errc::transaction_conflict && is_empty_) {
+        done = error{errc::transaction_conflict,
+                     "a watched key has changed, and what the function has written in the session has run all the "
+                     "same: add its writes to the transaction"}
+                   .with(why.command(), why.node(), why.attempts(), executed::unknown);
+        return false;
+    }
+    if (!harmless && why != errc::transaction_conflict) return false;
     if (retries_ < settings.max_retries && routing::is_waited_out(why, own_retries_.value_or(settings.retries))) {
         return wait_out(done, settings, now);
     }

@@ -310,7 +310,9 @@ void cluster_updater::adopt(const topology::view& chosen, bool is_complete) {
     if (is_complete) complete_at_ = policy_.began();
     if (!is_complete) importers_.follow(adopted_, chosen.map);
     shard_map whole = importers_.added_to(chosen.map);
+    const bool is_first = !engine_.router().ready();
     if (engine_.router().adopt(whole, asked_at_, chosen.told_by)) policy_.confirmed();
+    if (is_first && engine_.has_become_cluster()) prefer_seed(chosen);
     adopted_ = std::move(whole);
     engine_.topology().refreshed(complete_at_);
     engine_.router().id_expiry().renew(policy_.began());
@@ -319,6 +321,14 @@ void cluster_updater::adopt(const topology::view& chosen, bool is_complete) {
     if (lacks_list) demand(io::clock::now());
     if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1)
         want(io::clock::now(), routing::no_node, reason::due);
+}
+
+// INFO and the like go on describing the server in the URL, which the cluster may know by another address.
+void cluster_updater::prefer_seed(const topology::view& told) {
+    const std::string& id = engine_.nodes().connection_to(told.told_by).greeting().node_id();
+    const node_info* const seed = id.empty() ? nullptr : told.map.find_by_id(id);
+    routing::router& router = engine_.router();
+    router.begin_with_default_node(seed != nullptr ? router.named(seed->address, told.told_by) : told.told_by);
 }
 
 void cluster_updater::give_up() {

@@ -81,6 +81,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void complete(const topology::view& chosen);
     void reset_topology(io::time_point now);
     void adopt(const topology::view& chosen, bool is_complete);
+    void prefer_seed(const topology::view& told);
     void give_up();
     void finish() noexcept;
     void on_due(io::time_point now) noexcept override;

@@ -204,6 +204,8 @@ class engine final : public connection_context {
     /// Ends layout::undecided, or turns the client of a single server into that of a cluster. If it throws, nothing has
     /// changed. Otherwise the caller ends the connections that do not fit any more, and calls go_on_in_layout().
     void decide_layout(const detail::server_kind& servers);
+    /// Whether it was made for a single server.
+    [[nodiscard]] bool has_become_cluster() const noexcept { return has_become_cluster_; }
     /// The calls that have waited go on.
     void go_on_in_layout() noexcept;
     /// Ends every request with `client_closed` and refuses new ones. Pops that were sent may end later, and with their
@@ -233,7 +235,7 @@ class engine final : public connection_context {
     call_clock times_;
     routing::retry_policy policy_;
     bool tracks_all_ = false;
-    bool has_become_cluster_ = false;  // it was made for a single server
+    bool has_become_cluster_ = false;
     std::int64_t uncounted_ = 0;
     request_limits limits_;
     request_preparer preparer_{*this};

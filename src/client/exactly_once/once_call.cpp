@@ -222,6 +222,19 @@ bool once_call::does_without_record(const error& why) noexcept {
     return true;
 }
 
+// The server has turned out to be a node of a cluster, where each part of `DEL a b` gets a record of its own.
+bool once_call::is_split_by_cluster(const error& why) noexcept {
+    if (route_ != key_route::cross_slot || engine_.one_shard() || engine_.closed() || why.may_have_run() ||
+        dialogue_.form() != features::once_form::one || call_.order.named || !features::is_slot_refusal(why.text()))
+        return false;
+    release();
+    whole_.facts().route = route_;
+    whole_.move_to(request::place::nowhere);
+    engine_.turns().retire(std::move(whole_.route.substitute));
+    engine_.proceed(whole_, [this] { engine_.dispatcher().start_in_cluster(whole_); });
+    return true;
+}
+
 // The refusal may also concern one command of a transaction, or a key of the user's script.
 error once_call::with_remedy(const error& why) const {
     const bool is_for_one_command =
@@ -251,7 +264,7 @@ void once_call::failed(child_request& child, error why) noexcept {
     if (const auto& refusal = attempts_.overtaken(); refusal && features::is_gone_error(why.text()))
         return fail(engine_.with_circumstances(call_, *refusal, executed::unknown));
     if (attempts_.is_single() && is_worth_splitting(why)) return start_with_own_record(why);
-    if (does_without_record(why)) return;
+    if (does_without_record(why) || is_split_by_cluster(why)) return;
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {

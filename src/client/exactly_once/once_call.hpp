@@ -69,6 +69,7 @@ class once_call final : public substitute, public child_request::parent {
     void keep_replies(reply_view replies);
     // True: it is the call of a pattern, and has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
+    [[nodiscard]] bool is_split_by_cluster(const error& why) noexcept;
     // The error, with what the user can do if it is the refusal of the record.
     [[nodiscard]] error with_remedy(const error& why) const;
     // False: it has failed, since a later write may have run.

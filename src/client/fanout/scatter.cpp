@@ -53,6 +53,10 @@ void scatter::aim_at_all_shards() {
     const routing::router& router = engine_.router();
     for (const routing::node_id head : router.primaries()) aim_at_shard_of(head);
     is_for_all_shards_ = true;
+    if (facts_.info->id == command_id::randomkey && !each_ && !destinations_.empty()) {  // the first key is the result
+        const auto first = static_cast<std::ptrdiff_t>(engine_.router().random().below(destinations_.size()));
+        std::ranges::rotate(destinations_, destinations_.begin() + first);
+    }
     if (!routing::concerns_all_keys(facts_)) return;
     for (const routing::node_id node : router.primaries_without_slots()) {
         if (!router.serves(node)) pin_to(node);
@@ -348,7 +352,7 @@ void scatter::start_at_nodes() {
     gather_.emplace(how_ != routing::spread::one ? routing::join_rule_by_reach(*facts_.info)
                                                  : routing::join_rule_at(*to_, *facts_.info),
                     size_);
-    if (how_ == routing::spread::primaries && !each_ && size_ > 1 && routing::removes_all_keys(facts_))
+    if (is_for_all_shards_ && !each_ && size_ > 1 && routing::removes_all_keys(facts_))
         flush_.emplace(engine_, whole_, [this] { one_done(); });
     // From here on, nothing throws.
     for (part& p : parts()) {

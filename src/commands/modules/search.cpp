@@ -190,9 +190,10 @@ result<search::results<reply_view>> detail::search_hits(reply_view reply, search
     auto all = listed_hits(reply, true);
     if (!all) return all;
     if (is_unsorted(*all, how.hint)) {
-        return error{errc::unexpected_reply,
-                     "the hits are not sorted, since none has the field of sort_by: valkey-search sorts hashes only by "
-                     "a field whose `name` is also its `source`"};
+        return error{
+            errc::unexpected_reply,
+            "the hits are not sorted, since none has the field of sort_by: no matching document has it, or its "
+            "`name` is not its `source`, by which valkey-search cannot sort hashes"};
     }
     for (search::hit<reply_view>& hit : all->hits) {
         hit.distance = distance_in(hit.document, how.hint);

@@ -100,8 +100,8 @@ result<reply_view> gather::joined() {
             return reply_of(first_part_);
         case join_rule::first_added:
             return reply_of(first_added_);
-        case join_rule::one_found:
-            return one_found();
+        case join_rule::first_found:
+            return first_found();
         case join_rule::sum:
             return fold(number::integer, sum_of);
         case join_rule::counts:
@@ -129,17 +129,11 @@ result<reply_view> gather::joined() {
     return one_per_part();
 }
 
-// The replies are random, and so is the one with the greatest hash. The first one would always be of the same shard.
-reply_view gather::one_found() const noexcept {
-    const auto rank = [this](std::size_t part) {
-        const bool is_found = has_reply(part) && !reply_of(part).is_null();
-        return std::pair{is_found, is_found ? hash_of_reply{}(reply_of(part)) : 0};
-    };
-    std::size_t best = first_part_;
-    for (std::size_t part = best + 1; part < parts_.size(); ++part) {
-        if (rank(part) > rank(best)) best = part;
+reply_view gather::first_found() const noexcept {
+    for (std::size_t part = first_part_; part < parts_.size(); ++part) {
+        if (has_reply(part) && !reply_of(part).is_null()) return reply_of(part);
     }
-    return reply_of(best);
+    return reply_of(first_part_);
 }
 
 // Combines numbers, or arrays with the same number of numbers. The result has the form of the first part: integers or

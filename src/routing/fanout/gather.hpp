@@ -43,7 +43,7 @@ class gather {
     enum class number : std::uint8_t { integer, truth };
 
     result<reply_view> fold(number kind, bool (*combine)(std::int64_t& to, std::int64_t n));
-    [[nodiscard]] reply_view one_found() const noexcept;
+    [[nodiscard]] reply_view first_found() const noexcept;
     result<reply_view> elements(bool once_each);
     result<reply_view> channels();
     result<reply_view> by_key();

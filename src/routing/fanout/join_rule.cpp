@@ -51,7 +51,7 @@ join_rule join_rule_of(const listed_command& command, bool taken_apart) noexcept
 }
 
 join_rule join_rule_by_reach(const listed_command& command) noexcept {
-    if (command.id == command_id::randomkey) return join_rule::one_found;
+    if (command.id == command_id::randomkey) return join_rule::first_found;
     const join_rule rule = join_rule_of(command, false);
     return rule == join_rule::channels ? join_rule::as_asked : rule;
 }

@@ -12,7 +12,7 @@ namespace valkeyxx::routing {
 enum class join_rule : std::uint8_t {
     first_part,   ///< the reply of the first part; they are all the same
     first_added,  ///< the reply that arrived first
-    one_found,    ///< any reply that is not null, if there is one
+    first_found,  ///< the reply of the first part that is not null, if there is one
     sum,
     counts,  ///< `sum`, but `first_part` for a form of the command that returns no number
     least,

@@ -1,5 +1,7 @@
 #include "routing/fanout/reach_rules.hpp"
 
+#include "routing/request_text.hpp"
+
 namespace valkeyxx::routing {
 
 error target_is_missing(const listed_command& command) {
@@ -8,7 +10,16 @@ error target_is_missing(const listed_command& command) {
         : command.id == command_id::cluster_forget
             ? "before Redis 7.2, each other node needs it within a minute: add "
             : "it acts only on the node that runs it: add the target on_all_primaries() or on_all_nodes(), or ";
-    return error{errc::invalid_argument, std::string{what} + "the target on(node), or call set_default_node()"};
+    return error{errc::invalid_argument,
+                 std::string{what} + "the target on(node). A valkeyxx::cluster can also use set_default_node()"};
+}
+
+const listed_command* first_needing_target(std::string_view transaction) {
+    for (const std::string_view each : queued_in(transaction)) {
+        const listed_command* const command = listed(words_of(each));
+        if (command != nullptr && may_need_target(*command)) return command;
+    }
+    return nullptr;
 }
 
 bool must_reach_all(const listed_command& command) noexcept {
@@ -34,12 +45,11 @@ std::string_view advice_on_missed_node(bool is_cluster) noexcept {
 
 bool needs_other_nodes(const listed_command& command, other_nodes others) noexcept {
     if (others == other_nodes::none) return false;
-    if (must_reach_all(command))
-        return command.reach == command_reach::all_servers ||
-               (command.reach == command_reach::all_nodes && others == other_nodes::of_cluster);
+    if (command.reach == command_reach::all_servers) return must_reach_all(command);
     // A session may ask its own node whether it is alive, or has a script.
-    return others == other_nodes::of_cluster && command.reach == command_reach::all_shards &&
-           command.id != command_id::ping && command.id != command_id::script_exists;
+    const bool is_for_all = command.reach == command_reach::all_nodes || command.reach == command_reach::all_shards;
+    return others == other_nodes::of_cluster && is_for_all && command.id != command_id::ping &&
+           command.id != command_id::script_exists;
 }
 
 }  // namespace valkeyxx::routing

@@ -18,6 +18,8 @@ namespace valkeyxx::routing {
            command.id == command_id::cluster_forget;
 }
 [[nodiscard]] error target_is_missing(const listed_command& command);
+/// The first such command between MULTI and EXEC; nullptr: there is none.
+[[nodiscard]] const listed_command* first_needing_target(std::string_view transaction);
 
 /// Whether it changes users or settings. A node that misses it goes on with the old ones, and nothing shows that. In
 /// contrast, a missing script causes NOSCRIPT, and a node that has failed has no subscribers.

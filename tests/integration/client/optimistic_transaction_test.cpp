@@ -139,7 +139,13 @@ TEST_P(optimistic_transactions, that_write_only_in_the_session_are_not_repeated_
     c.execute(del("own"));
     const auto done = try_optimistic(c, {"own"}, [](session& s, transaction&) { s.execute(incr("own")); });
     EXPECT_EQ(done.error(), errc::transaction_conflict);
+    EXPECT_TRUE(done.error().may_have_run());
     EXPECT_EQ(c.execute(get("own")), "1");
+    const auto writes_and_throws = [](session& s, transaction&) {
+        s.execute(incr("own"));
+        throw std::runtime_error{"mine"};
+    };
+    EXPECT_THROW(static_cast<void>(try_optimistic(c, {"own"}, writes_and_throws)), std::runtime_error);
 }
 
 TEST_P(optimistic_transactions, do_not_run_what_a_function_has_queued_before_it_throws) {

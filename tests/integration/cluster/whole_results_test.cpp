@@ -63,6 +63,7 @@ TEST_F(whole_results, come_from_a_client_whose_url_names_any_node) {
         EXPECT_EQ(scanned(scanner).size(), key_count);
         EXPECT_EQ(client{plain(seed)}.execute(keys("*")).size(), key_count);
         EXPECT_EQ(client{plain(seed)}.execute_each(dbsize(), on_all_primaries()).size(), 3U);
+        EXPECT_EQ(client{plain(seed)}.execute(cluster_myid()), only(seed).execute(cluster_myid()));
         EXPECT_EQ(client{plain(seed)}.new_session().execute(get("k7")), "7");
     }
     EXPECT_LT(only(servers.primary_of("a")).execute(dbsize()), key_count);
@@ -127,22 +128,28 @@ TEST_F(whole_results, count_the_subscribers_of_all_nodes) {
     EXPECT_EQ(all.execute(pubsub_channels()).size(), 7U);
 }
 
-TEST_F(whole_results, of_randomkey_have_the_only_key) {
+TEST_F(whole_results, of_randomkey_come_from_each_shard) {
     EXPECT_FALSE(all.execute(randomkey()));
     for (const char* const key : {"a", "b", "c"}) {
         all.execute(set(key, 1));
         EXPECT_EQ(all.execute(randomkey()), key);
         all.execute(del(key));
     }
+    for (const char* const key : {"a", "b", "c"}) all.execute(set(key, 1));
+    std::set<std::string> drawn;
+    poll_until("each key to be drawn",
+               [&] { return drawn.insert(all.execute(randomkey()).value()).second && drawn.size() == 3; });
 }
 
 TEST_F(whole_results, are_refused_in_a_session_or_a_transaction) {
     session one = all.new_session();
-    for (const auto& each : {raw("FLUSHALL"), raw("DBSIZE"), raw("ACL", "DELUSER", "eve"), raw("SCAN", 0)}) {
+    for (const auto& each :
+         {raw("FLUSHALL"), raw("DBSIZE"), raw("ACL", "DELUSER", "eve"), raw("SCAN", 0), raw("PUBSUB", "NUMPAT")}) {
         EXPECT_EQ(one.try_execute(each).error(), errc::invalid_argument);
         transaction alone;
         alone.add(each);
         EXPECT_EQ(all.try_execute(alone).error(), errc::invalid_argument);
+        EXPECT_FALSE(client{plain(servers.primary_of("a"))}.try_execute(alone));
     }
     one.execute(get("a"));
     EXPECT_TRUE(one.try_execute(raw("SCAN", 0))) << "the key has chosen the node";

@@ -101,7 +101,7 @@ TEST(caller_memory, is_refused_for_a_reply_that_cannot_be_read_again) {
     const script pop{"return redis.call('LPOP', KEYS[1])"};
     for (const command<value>& write :
          {cmd::getdel("k").as<value>(), cmd::lpop("k").as<value>(), cmd::spop("k").as<value>(), pop.call({"k"}),
-          raw("getset", "k", "v"), raw("SET", "k", "v", "GET").repeatable(), raw("BLMOVE", "k", "k", "LEFT", "LEFT", 0),
+          raw("getset", "k", "v"), raw("SET", "k", "v", "GET").repeatable(), raw("BLPOP", "k", 0),
           raw("JSON.ARRPOP", "k"), raw("FCALL", "pop", 0), raw("UNKNOWN.POP", "k")}) {
         EXPECT_THROW(static_cast<void>(write.into(buffer)), exception) << write.encoded().name();
     }

@@ -35,6 +35,7 @@ SCENARIO_FOR(found_cluster, runs_its_first_call_on_all_shards, client_kind kind,
         return call(c, what, to...);
     };
     EXPECT_EQ(first_call(get("a")).value(), "1");
+    EXPECT_EQ(first_call(get("a").retry(retry_on::nothing)).value(), "1");
     EXPECT_EQ(first_call(dbsize()).value(), 3);
     EXPECT_EQ(first_call(dbsize().apart()).value(), 3);
     EXPECT_EQ(first_call(dbsize(), on_all_primaries()).value(), 3);
@@ -72,6 +73,28 @@ SCENARIO_FOR(found_cluster, follows_the_first_redirect_without_hello, client_kin
     const pipeline_result done = call(c, batch);
     for (std::size_t i = 0; i < counts.size(); ++i) EXPECT_EQ(done[counts[i]].value(), (i / 2) + 1);
     EXPECT_EQ(call(c, dbsize()).value(), 3);
+}
+
+SCENARIO_FOR(found_cluster, divides_exactly_once_writes_by_slot, client_kind kind, synchronous, asynchronous) {
+    deployment servers{three_shards};
+    const config store = plain(servers, "repeat=exactly_once&confirmed_by=1");
+    pipeline batch;
+    for (const char* const key : {"a", "b", "a", "c"}) batch.add(incr(key));
+    const auto last = batch.add(get("a"));
+    either_client first{kind, store};
+    const pipeline_result done = call(first, batch);
+    done.throw_first_error();
+    EXPECT_EQ(done[last].value(), "2");
+
+    either_client second{kind, store};
+    EXPECT_EQ(call(second, del("a", "b", "c")).value(), 3);
+}
+
+SCENARIO(found_cluster, connects_although_another_shard_is_down) {
+    deployment servers{three_shards};
+    servers.primary(2).crash();
+    client c{plain(servers)};
+    EXPECT_NO_THROW(c.connect());
 }
 
 SCENARIO(found_cluster, serves_more_blocking_calls_than_it_has_connections) {

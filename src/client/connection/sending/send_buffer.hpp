@@ -110,9 +110,9 @@ class send_buffer {
     /// So many bytes of a request that was given up must still be sent. They count towards the limits until then.
     void abandon(std::size_t bytes) noexcept { set_abandoned(abandoned_ + bytes); }
 
-    /// The connection has ended. Requires count_written() before its socket was closed.
     /// Shuts down the sending side of the connection. What is added later is not sent.
     void end_sending() noexcept;
+    /// The connection has ended. Requires count_written() before its socket was closed.
     void reset() noexcept;
 
   private:

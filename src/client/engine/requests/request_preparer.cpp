@@ -15,6 +15,7 @@
 #include "command_core/blocking.hpp"
 #include "command_core/without_keys.hpp"
 #include "resp/request_words.hpp"
+#include "resp/server_error.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/reach_rules.hpp"
 #include "routing/layout_rule.hpp"
@@ -156,14 +157,20 @@ bool request_preparer::prepare_special(request& r) {
 bool request_preparer::accepts_reach(request& r) {
     if (r.session() != nullptr && routing::needs_other_nodes(*r.facts().info, engine_.other_nodes()))
         return engine_.refuse_argument(r, "it is for several nodes, but a session has one: run it with the client");
-    if (r.facts().how != handling::transaction || engine_.one_shard() ||
-        !routing::is_transaction_across_slots(r.facts()))
-        return true;
-    // The transaction was started before the client knew that it has a cluster. Later ones get a more exact error.
-    return engine_.refuse_started(
-        r, error{errc::cross_slot,
-                 "its commands are for several slots or nodes, but a transaction runs on one node; give its keys "
-                 "a common hash tag such as {user:1}"});
+    if (r.facts().how != handling::transaction || engine_.one_shard()) return true;
+    if (routing::is_transaction_across_slots(r.facts())) {
+        // It was started before the client knew that it has a cluster. Later ones get a more exact error.
+        return engine_.refuse_started(
+            r, error{errc::cross_slot,
+                     "its commands are for several slots or nodes, but a transaction runs on one node: give its keys a "
+                     "common hash tag such as {user:1}, and run commands such as DBSIZE by themselves"});
+    }
+    const bool has_node =
+        r.facts().route != key_route::any || r.route.substitute || (r.session() != nullptr && r.session()->is_bound());
+    const listed_command* const for_one = has_node ? nullptr : routing::first_needing_target(r.bytes());
+    return for_one == nullptr ||
+           engine_.refuse_argument(
+               r, std::string{for_one->name} + " is for one node, which a transaction without keys does not name");
 }
 
 // Its entry in the order has the sequences of a single server.
@@ -171,6 +178,13 @@ bool request_preparer::prepare_for_cluster(request& r) {
     if (r.order.entry != nullptr) engine_.order().ended(r);
     if (r.route.shard != routing::no_node) {  // Its call chooses the nodes again.
         engine_.fail(r, base::brief_error(errc::connection_lost, routing::server_is_in_cluster), executed::no);
+        return false;
+    }
+    if (r.is_wrapped() && r.facts().route != key_route::slot) {  // Its call divides it, as after that refusal.
+        constexpr std::string_view refusal =
+            "CROSSSLOT the server is a node of a cluster, and the keys are of several slots";
+        static_cast<void>(r.wrapped()->refused(refusal));
+        engine_.fail(r, resp::read_server_error(refusal), executed::no);
         return false;
     }
     const bool may_have_run = r.route.attempt.may_have_run();

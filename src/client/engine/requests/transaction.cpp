@@ -8,16 +8,12 @@ namespace valkeyxx::detail {
 
 std::optional<error> transaction_access::problem(const transaction& t, const clients::engine& e) {
     if (t.bytes_.empty() || e.other_nodes() == routing::other_nodes::none) return std::nullopt;
-    if (!e.one_shard() && t.impossible_) return t.impossible_;
-    const bool has_node = e.one_shard() || t.facts_.route == key_route::slot;
-    if (has_node && !e.one_shard()) return std::nullopt;
+    if (!e.one_shard()) return t.impossible_;
     for (const transaction::entry& each : t.entries_) {
-        const char* const why = routing::needs_other_nodes(*each.info, e.other_nodes())
-                                    ? " is also for the replicas, but a transaction runs only at the primary"
-                                : !has_node && routing::may_need_target(*each.info)
-                                    ? " is for one node, which a transaction without keys does not name"
-                                    : nullptr;
-        if (why != nullptr) return error{errc::invalid_argument, std::string{each.info->name} + why};
+        if (!routing::needs_other_nodes(*each.info, e.other_nodes())) continue;
+        return error{
+            errc::invalid_argument,
+            std::string{each.info->name} + " is also for the replicas, but a transaction runs only at the primary"};
     }
     return std::nullopt;
 }

@@ -278,8 +278,8 @@ void turn_runner::take_back_completions() noexcept {
 // The event loop may be stopped, or this may be its thread. So this thread reads the connections, too.
 void turn_runner::await_pops(std::unique_lock<std::mutex>& lock) noexcept {
     end_turn(lock);
-    if (engine_.inherited() || completing_anywhere()) return;
-    while (engine_.exclusive().has_ending_pops()) {
+    if (completing_anywhere()) return;
+    while (!engine_.inherited() && engine_.exclusive().has_ending_pops()) {
         lock.unlock();
         io::event{}.wait_until(io::clock::now() + between_looks_at_pops);
         lock.lock();
