@@ -40,7 +40,7 @@ void failover_wait::reported(const endpoint& sentinel, const sentinel_report& sa
         if (has_successor || is_not_aborted) {
             f.has_promoted = f.has_promoted || has_successor;
             f.unconfirmed_since.reset();
-            f.looks = 0;
+            f.ticks = 0;
         } else if (is_leader && says.tells_state && asked >= f.heard) {
             has_ended = true;
         }
@@ -55,12 +55,12 @@ void failover_wait::found(const endpoint& primary, std::uint64_t epoch) {
     if (is_new) std::erase_if(failovers_, [&](const failover& f) { return f.has_promoted || f.leaving != primary; });
 }
 
-// Time alone proves nothing: a synchronous client reads no answer between its calls. It takes no looks then either.
-void failover_wait::look(time_point now) noexcept {
-    constexpr int least_looks = 4;
-    for (failover& f : failovers_) f.looks += f.unconfirmed_since ? 1 : 0;
+// Time alone proves nothing, since a synchronous client reads no answer between its calls. It has no ticks then.
+void failover_wait::tick(time_point now) noexcept {
+    constexpr int least_ticks = 4;
+    for (failover& f : failovers_) f.ticks += f.unconfirmed_since ? 1 : 0;
     std::erase_if(failovers_, [now](const failover& f) {
-        return f.looks >= least_looks && now - f.unconfirmed_since.value_or(now) >= patience;
+        return f.ticks >= least_ticks && now - f.unconfirmed_since.value_or(now) >= patience;
     });
 }
 

@@ -20,13 +20,13 @@ class failover_wait {
   public:
     using time_point = std::chrono::steady_clock::time_point;
 
-    /// From the first question that brings no confirmation.
+    /// Counts from the first question after which no sentinel has confirmed the failover.
     static constexpr std::chrono::seconds patience{3};
     /// For a user who may ask only for the address, an answer of the leader confirms the failover for so long. It is
     /// the default of failover-timeout. An abort is not always announced: SENTINEL RESET is silent.
     static constexpr std::chrono::minutes longest_unseen{3};
-    /// How often look() is called while writes wait.
-    static constexpr std::chrono::milliseconds between_looks{250};
+    /// How often tick() is called while writes wait.
+    static constexpr std::chrono::milliseconds tick_interval{250};
 
     /// @param leaving  the primary that this sentinel is about to replace
     void elected(const endpoint& leader, const endpoint& leaving, time_point now);
@@ -39,8 +39,8 @@ class failover_wait {
     void reported(const endpoint& sentinel, const sentinel_report& says, time_point asked, time_point now);
     /// The result of a round of discovery. A newer epoch at the same address is a new primary, too.
     void found(const endpoint& primary, std::uint64_t epoch);
-    /// Forgets the failovers that nobody confirms.
-    void look(time_point now) noexcept;
+    /// Forgets each failover that no sentinel has confirmed for `patience`.
+    void tick(time_point now) noexcept;
 
     /// The sentinel for whose failover writes wait; nullptr: they do not wait.
     [[nodiscard]] const endpoint* leader() const noexcept;
@@ -51,7 +51,7 @@ class failover_wait {
         endpoint leaving;
         time_point heard;
         std::optional<time_point> unconfirmed_since = {};
-        int looks = 0;  // since then
+        int ticks = 0;  // since `unconfirmed_since`
         bool has_promoted = false;
     };
 

@@ -43,11 +43,11 @@ void write_hold::on_due(io::time_point now) {
     constexpr const char* stuck =
         "this sentinel has led a failover for 3 s without a new primary: writes wait, and time out, until it is "
         "finished or aborted (failover-timeout). Check the replica that it tries to promote";
-    engine_.timers().add(*this, now + topology::failover_wait::between_looks);
-    wait_.look(now);
+    engine_.timers().add(*this, now + topology::failover_wait::tick_interval);
+    wait_.tick(now);
     const endpoint* const leader = wait_.leader();
     if (leader == nullptr) return release_if_over();
-    if (++looks_ == std::chrono::seconds{3} / topology::failover_wait::between_looks) {
+    if (++ticks_ == std::chrono::seconds{3} / topology::failover_wait::tick_interval) {
         const error why = base::brief_error(errc::timed_out, stuck);
         engine_.report().tell(&observer::happened,
                               {.name = "failover_stuck", .level = log_level::error, .node = leader, .why = &why});
@@ -58,9 +58,9 @@ void write_hold::on_due(io::time_point now) {
 void write_hold::hold_if_due(io::time_point now) {
     const routing::node_id primary = engine_.router().primary(0);
     if (wait_.leader() == nullptr || primary == routing::no_node || primary == leaving_) return;
-    engine_.timers().add(*this, now + topology::failover_wait::between_looks);
+    engine_.timers().add(*this, now + topology::failover_wait::tick_interval);
     next_question_ = now + topology::age::polling_period;
-    looks_ = 0;
+    ticks_ = 0;
     engine_.nodes().connection_to(primary);  // it must exist to be closed to plain requests
     mark(primary);
     engine_.order().release_all_for(primary);  // Its writes wait for the successor from now on, and send no probes.

@@ -38,7 +38,7 @@ class write_hold final : private timed {
     topology::failover_wait wait_;
     routing::node_id leaving_ = routing::no_node;
     io::time_point next_question_{};
-    std::int64_t looks_ = 0;  // in this wait. Unlike the time, they do not count the pauses of a synchronous client
+    std::int64_t ticks_ = 0;  // in this wait. Unlike the time, they do not count the pauses of a synchronous client
 };
 
 }  // namespace valkeyxx::clients

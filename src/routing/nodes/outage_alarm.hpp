@@ -1,4 +1,5 @@
 // Decides when a primary has been down for so long that the client reports an error. That happens once for each outage.
+// Unlike a shard_outage, this one goes on while no call tries the node, so that a client with rare calls reports it.
 #pragma once
 
 #include <chrono>

@@ -23,7 +23,7 @@ struct cli_sentinel_coordinated : ::testing::Test {
     }
     program_result fail_over() {
         program_result done;
-        poll_until("a failover that is not refused for want of recent news", [&] {
+        poll_until("the sentinel to know a replica that it can promote", [&] {
             done = cli({"sentinel", "--url", set->url(), "failover"});
             return !done.err.contains("NOGOODSLAVE");
         });

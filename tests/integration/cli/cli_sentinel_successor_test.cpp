@@ -59,7 +59,7 @@ struct service : sentinel_set {
         arguments words{"sentinel", "failover"};
         words.insert(words.end(), options.begin(), options.end());
         program_result done;
-        poll_until("a failover that is not refused for want of recent news", [&] {
+        poll_until("the sentinel to know a replica that it can promote", [&] {
             done = cli(words, stdout_is::pipe, {"VALKEY_URL=" + url});
             return done.err.find("NOGOODSLAVE") == std::string::npos;
         });

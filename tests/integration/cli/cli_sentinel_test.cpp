@@ -90,7 +90,7 @@ TEST(cli_sentinel, fails_over_while_another_one_watches) {
     EXPECT_EQ(parsed(lines_of(path)[0])["primary"], old);
 
     program_result done;
-    poll_until("a failover that is not refused for want of recent news", [&] {
+    poll_until("the sentinel to know a replica that it can promote", [&] {
         done = sentinel({"failover"});
         return done.err.find("NOGOODSLAVE") == std::string::npos;
     });

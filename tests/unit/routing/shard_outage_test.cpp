@@ -60,13 +60,13 @@ TEST_F(outage_of_shard, counts_from_the_start_of_a_call_that_has_timed_out) {
     EXPECT_FALSE(waits(2));
 }
 
-TEST_F(outage_of_shard, begins_anew_after_a_time_without_calls) {
+TEST_F(outage_of_shard, counts_from_zero_after_three_seconds_without_calls) {
     last(10s);
     now += 3s;
     EXPECT_TRUE(waits(1) && waits(2));
 }
 
-TEST_F(outage_of_shard, begins_anew_after_a_recovery_that_is_more_than_a_moment) {
+TEST_F(outage_of_shard, counts_from_zero_if_the_shard_was_back_for_100_ms) {
     last(10s);
     outage.seems_over(now);
     now += 10ms;

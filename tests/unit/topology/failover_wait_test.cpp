@@ -24,11 +24,11 @@ struct wait_for_failover : ::testing::Test {
         says.leads_failover = true;
         return says;
     }
-    // One question, with the answer of this sentinel, and the looks of the next second.
+    // One question, with the answer of this sentinel, and the ticks of the next second.
     void ask(const endpoint& sentinel, const sentinel_report& says) {
         wait.asked(now);
         wait.reported(sentinel, says, now, now);
-        for (const auto end = now + 1s; now < end;) wait.look(now += failover_wait::between_looks);
+        for (const auto end = now + 1s; now < end;) wait.tick(now += failover_wait::tick_interval);
     }
 
     endpoint old{.host = "old", .port = 6379};
@@ -78,7 +78,7 @@ TEST_F(wait_for_failover, ends_three_seconds_after_the_first_question_that_the_l
 TEST_F(wait_for_failover, does_not_end_by_a_pause_of_the_client) {
     wait.elected(leader, old, now);
     wait.asked(now);
-    wait.look(now + 1h);
+    wait.tick(now + 1h);
     EXPECT_TRUE(waits());
 }
 
