@@ -3,7 +3,8 @@
 // The script of the write counts the primary's online replicas. If the client has expected another number, the script
 // says so instead of finishing, and is sent again. So what the client remembers only saves a round trip.
 //
-// A script that may not read INFO says that, too. Then the replicas of the client's topology count while they confirm.
+// A script that may not read INFO says that, too. Then the replicas that the client's topology or WAIT shows count
+// while they confirm.
 #pragma once
 
 #include <chrono>
@@ -23,6 +24,8 @@ inline constexpr std::chrono::milliseconds silence_shows_after{3100};
 /// A write tries so often, and for so long, whether a listed replica that was left out confirms again.
 inline constexpr std::chrono::milliseconds probe_interval{1000};
 inline constexpr std::chrono::milliseconds probe_time{250};
+/// WAIT can count a replica that hangs until the server drops it, by default after this time.
+inline constexpr std::chrono::seconds server_drops_after{60};
 
 /// Puts the Lua function `other_replicas(writes)` before a script. It reads replica_try::expectation from the last
 /// argument. If it returns something, the script must return that. Each reply waits for replicas, so a script that
@@ -33,17 +36,25 @@ inline constexpr std::chrono::milliseconds probe_time{250};
 class known_replicas {
   public:
     [[nodiscard]] int online() const noexcept { return online_; }
+    /// When the first write was sent that they have not confirmed.
+    [[nodiscard]] std::optional<time_point> silent_since() const noexcept { return silent_since_; }
     /// Whether they have not confirmed a write, and it is too early to tell whether they are online.
     [[nodiscard]] bool may_have_stopped(time_point now) const noexcept { return silent_since_ && !is_overdue(now); }
     /// A replica without an offset is either new, and confirms at once, or is still loading its data.
     [[nodiscard]] bool needs_offset(time_point now) const noexcept { return has_loading_one_ || is_overdue(now); }
     /// Whether scripts cannot count, so that listed() must tell of the replicas.
     [[nodiscard]] bool goes_by_list() const noexcept { return goes_by_list_; }
+    /// Whether a higher count of WAIT would show a new replica, and not one that was left out.
+    [[nodiscard]] bool asks_wait(time_point now) const noexcept {
+        return goes_by_list_ && online_ >= listed_ && now >= asks_wait_from_;
+    }
 
     void counted(int online, time_point now) noexcept;
     void not_counted() noexcept;
     /// The topology has so many.
     void listed(int replicas) noexcept;
+    /// WAIT has counted so many.
+    void found(int replicas, time_point now) noexcept;
     void confirmed(int replicas) noexcept;
     /// @param answered  how many of `replicas` have confirmed
     void not_confirmed(int replicas, time_point sent, int answered = 0) noexcept;
@@ -66,6 +77,7 @@ class known_replicas {
     int listed_ = 0;
     int answered_ = 0;  // how many had the last write that was not confirmed
     time_point next_probe_;
+    time_point asks_wait_from_;
 };
 
 /// What a write demands.
@@ -91,7 +103,7 @@ struct replica_try {
 /// The tries of one write.
 class replica_plan {
   public:
-    replica_plan(const replica_terms& terms, time_point now) noexcept;
+    replica_plan(const replica_terms& terms, time_point now) noexcept : terms_{terms}, began_{now} {}
 
     [[nodiscard]] replica_try next(known_replicas& known, time_point now);
     /// Takes the outcome of that try. Returns the outcome of the write; nullopt: another try follows.
@@ -102,21 +114,24 @@ class replica_plan {
     [[nodiscard]] error failure(const error& last) const;
 
   private:
+    [[nodiscard]] time_point last_resort(const known_replicas& known) const noexcept;
+    [[nodiscard]] std::string expectation(const known_replicas& known, time_point now) const;
+    [[nodiscard]] bool takes_count(const result<value>& reply, known_replicas& known, time_point now);
     [[nodiscard]] std::optional<int> other_count_in(const result<value>& reply) const;
     [[nodiscard]] bool goes_on_after_timeout(const error& why, known_replicas& known, time_point now);
 
     replica_terms terms_;
     time_point began_;
-    time_point last_resort_ = time_point::max();  // from then on, a renewal may do without replicas that are silent
-    bool counts_;
     bool has_earlier_try_ = false;
     bool may_probe_ = true;
+    int reporting_ = 0;                 // the count of a last resort
     std::optional<error> unconfirmed_;  // says more than the timeout of a later try
 
     // Of the last try.
     int replicas_ = 0;
     time_point sent_;
     bool is_cut_short_ = false;
+    bool is_last_resort_ = false;
 };
 
 /// Whether the primary has run the write, and replicas have not confirmed it.

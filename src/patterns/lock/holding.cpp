@@ -64,8 +64,9 @@ task<result<void>> holding::apply(change what, milliseconds time, time_point dea
     if (ours && !*ours) co_return lose_key();
 
     std::unique_lock guard{mutex_};
-    last_failure_.reset();
-    if (!ours) last_failure_ = ours.error();
+    if (ours) last_failure_.reset();
+    // The last attempts before the end have so little time that their timeout says less than an earlier failure.
+    if (!ours && (!last_failure_ || ours.error() != errc::timed_out)) last_failure_ = ours.error();
     term_.may_be_shortened_to(key_->late_lease());
     if (ours && what == change::shorten) co_return result<void>{};  // even if it is so short that it is over
     if (!is_running()) {

@@ -3,9 +3,13 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <future>
 #include <optional>
 #include <string>
 #include <type_traits>
+
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/io_context.hpp>
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/patterns/any_lock.hpp"
@@ -17,6 +21,7 @@
 #include "testing/scripted/fake_server.hpp"
 #include "testing/servers/server.hpp"
 
+#include <valkeyxx/cancel.hpp>
 #include <valkeyxx/patterns/cache_aside.hpp>
 
 namespace valkeyxx::testing::online_replicas_test {
@@ -159,13 +164,50 @@ TEST_P(online_replicas, do_not_include_one_that_gets_or_loads_its_data) {
     slow.kill9();
 }
 
-TEST_P(online_replicas, of_a_single_server_are_unknown_to_a_user_without_info) {
+TEST_P(online_replicas, get_a_prolongation_once_although_one_is_frozen) {
+    attach_replica();
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.acquire());
+    const paused_node frozen{replica};
+    EXPECT_TRUE(mine.prolong(1h));
+    EXPECT_NEAR(db.execute<int>("TTL", "l"), 7200, 600);
+}
+
+TEST_P(online_replicas, of_a_single_server_are_unknown_to_a_user_without_info_and_wait) {
     attach_replica();
     const paused_node frozen{replica};
     primary.admin()({"ACL", "SETUSER", "default", "-info", "-wait"});
     any_lock mine{this, {}};
     EXPECT_TRUE(mine.try_acquire());
     EXPECT_TRUE(invalidate(this, "k"));
+    primary.admin()({"ACL", "SETUSER", "default", "+@all"});
+}
+
+TEST_P(online_replicas, of_a_single_server_are_found_by_wait_and_left_out_if_they_are_frozen) {
+    SKIP_WITHOUT("redis.acl_check_cmd in scripts");  // older servers refuse WAIT in scripts
+    attach_replica();
+    const paused_node frozen{replica};
+    primary.admin()({"ACL", "SETUSER", "default", "-info"});
+    EXPECT_EQ(failure_of(invalidate(this, "other", {.invalidation_timeout = 2s})), errc::timed_out);
+    any_lock mine{this, {.lease = 1h}};
+    EXPECT_TRUE(mine.try_acquire());
+    EXPECT_TRUE(invalidate(this, "other"));
+    primary.admin()({"ACL", "SETUSER", "default", "+@all"});
+}
+
+TEST_P(online_replicas, that_join_later_are_found_by_an_extension_without_info) {
+    SKIP_WITHOUT("redis.acl_check_cmd in scripts");
+    primary.admin()({"ACL", "SETUSER", "default", "-info"});
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.acquire());
+    follow(replica);
+    admin writer = primary.admin();
+    poll_until("the replica to confirm", [&] {
+        return writer({"SET", "k", "1"}), writer({"WAIT", "1", "100"}).contains('1');
+    });
+    EXPECT_TRUE(mine.extend(2h));
+    const paused_node frozen{replica};
+    EXPECT_EQ(failure_of(invalidate(this, "other", {.invalidation_timeout = 2s})), errc::timed_out);
     primary.admin()({"ACL", "SETUSER", "default", "+@all"});
 }
 
@@ -201,10 +243,14 @@ TEST(count_of_replicas, goes_by_state_and_lag) {
     client db{fresh<local_server>().url(patient)};
     const std::string script = "local redis = {call = function() return ARGV[1] end}" +
                                patterns::with_replica_count("return -(other_replicas(true) or 0)");
-    const auto count = [&](const std::string& line) { return db.execute<int>("EVAL", script, 0, line, "0 0 0"); };
+    const auto count = [&](const std::string& line, const char* expectation = "0 0 0 3") {
+        return db.execute<int>("EVAL", script, 0, line, expectation);
+    };
     EXPECT_EQ(count("slave0:state=online,offset=5,lag=-1"), 1);
     EXPECT_EQ(count("slave0:state=online,offset=0,lag=2,type=replica"), 1);
     EXPECT_EQ(count("slave0:state=online,offset=5,lag=3"), 0);
+    EXPECT_EQ(count("slave0:state=online,offset=5,lag=1", "0 0 0 2"), 1);
+    EXPECT_EQ(count("slave0:state=online,offset=5,lag=2", "0 0 0 2"), 0);
     EXPECT_EQ(count("slave0:state=wait_bgsave,offset=0,lag=0"), 0);
 }
 
@@ -256,11 +302,63 @@ TEST_P(default_cluster_lock, is_not_acquired_or_renewed_while_a_replica_lags) {
     poll_until("the loss", [&] { return !mine->held(); });
     db.execute(del("l"));
     any_lock next{this, {}};
-    EXPECT_EQ(thrown_by([&] { return next.acquire(0ms); }), errc::timed_out);
+    EXPECT_THAT([&] { return next.acquire(0ms); }, ::testing::ThrowsMessage<exception>(HasSubstr("wait_for_replicas")));
     servers.resume_replication("l");
     poll_until(
         "the key to be gone", [&] { return db.execute(exists("l")) == 0; }, 20s);
     EXPECT_TRUE(next.acquire());
+}
+
+// The last renewal that the replica has is from before the stall.
+TEST_P(default_cluster_lock, with_a_short_lease_is_not_held_for_longer_than_a_replica_that_lags_has_it) {
+    any_lock mine{this, {.lease = stretched(6s), .renew = true}};
+    ASSERT_TRUE(mine.acquire());
+    servers.stall_replication("l");
+    db.execute(set("{l}timer", "", {.expiry = stretched(6s)}));
+    poll_until(
+        "the lease to pass", [&] { return !db.execute(get("{l}timer")); }, 2min);
+    EXPECT_FALSE(mine->held());
+}
+
+TEST_P(default_cluster_lock, is_not_prolonged_while_a_replica_lags) {
+    any_lock mine{this, {.lease = stretched(6s)}};
+    ASSERT_TRUE(mine.acquire());
+    servers.stall_replication("l");
+    const auto prolonged = mine.prolong(1h);
+    ASSERT_EQ(failure_of(prolonged), errc::lock_lost);
+    EXPECT_THAT(prolonged.error().message(), HasSubstr("wait_for_replicas"));
+    EXPECT_FALSE(mine->held());
+    EXPECT_NEAR(db.execute<int>("TTL", "l"), 3600, 600);
+}
+
+TEST_P(default_cluster_lock, leaves_no_key_if_it_is_cancelled_while_it_waits_for_a_replica) {
+    servers.stall_replication("l");
+    const auto has_key = [&] { return db.execute(exists("l")) == 1; };
+    std::optional<errc> ended;
+    if (GetParam()) {
+        boost::asio::io_context loop;
+        async_cluster own{loop, url};
+        async_lock mine{own, "l", {.lease = 1h}};
+        boost::asio::cancellation_signal signal;
+        mine.acquire(1h, boost::asio::bind_cancellation_slot(
+                             signal.slot(), [&](const result<bool>& outcome) { ended = failure_of(outcome); }));
+        poll_until("the key", [&] { return loop.poll(), has_key(); });
+        signal.emit(boost::asio::cancellation_type::terminal);
+        poll_until("the end of the call", [&] { return loop.poll(), ended.has_value(); });
+        poll_until("the key to be gone", [&] { return loop.poll(), !has_key(); });
+    } else {
+        lock mine{db, "l", {.lease = 1h}};
+        const cancel_source stop;
+        auto acquiring = std::async(std::launch::async, [&] {
+            const cancel_scope scope{stop};
+            ended = thrown_by([&] { return mine.acquire(1min); });
+        });
+        poll_until("the key", has_key);
+        stop.cancel();
+        acquiring.get();
+        poll_until("the key to be gone", [&] { return !has_key(); });
+    }
+    EXPECT_EQ(ended, errc::cancelled);
 }
 
 template <class Servers>
@@ -333,6 +431,17 @@ TEST_P(sentinel_without_info, outlasts_a_frozen_replica) {
 
 TEST_P(sentinel_without_info, keeps_its_owner_through_a_failover) {
     expect_one_owner_through_a_failover(this);
+}
+
+// The attempts after the first expect another owner, and begin without a wait for replicas.
+TEST_P(cluster_without_info, does_not_let_a_waiter_acquire_before_a_replica_has_the_key) {
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.acquire() && mine.release());
+    servers.stall_replication("l");
+    db.execute(set("l", "another owner", {.expiry = 500ms}));
+    bool is_acquired = false;
+    const auto failure = thrown_by([&] { return is_acquired = mine.acquire(1500ms); });
+    EXPECT_FALSE(is_acquired) << ::testing::PrintToString(failure);
 }
 
 // No offsets can confirm a second run.

@@ -25,6 +25,9 @@ error unconfirmed(errc code = errc::timed_out, const char* text = "too few") {
 error only(int online) {
     return error{errc::server_error, "FEWERREPLICAS " + std::to_string(online) + " are online now"};
 }
+error found(int replicas) {
+    return error{errc::server_error, "MOREREPLICAS " + std::to_string(replicas) + " were counted by WAIT"};
+}
 
 struct replica_rules : ::testing::Test {
     replica_rules() { known.counted(1, now); }
@@ -48,7 +51,7 @@ struct replica_rules : ::testing::Test {
 
 TEST_F(replica_rules, write_is_sent_again_with_the_number_that_the_script_has_counted) {
     begin({});
-    EXPECT_EQ(next().expectation, "1 1 0");
+    EXPECT_EQ(next().expectation, "1 1 0 3");
     EXPECT_FALSE(take(number(-2)));
     EXPECT_EQ(next().replicas, 2);
     EXPECT_FALSE(take(only(0)));
@@ -69,7 +72,7 @@ TEST_F(replica_rules, count_that_contradicts_the_question_causes_no_further_try)
 TEST_F(replica_rules, named_number_is_the_least_and_gets_all_the_time) {
     begin({.least = 2, .deadline = now + 1min});
     const replica_try first = next();
-    EXPECT_EQ(first.expectation, "0 2 0");
+    EXPECT_EQ(first.expectation, "0 2 0 3");
     EXPECT_EQ(first.deadline, now + 1min);
     EXPECT_FALSE(take(number(-3)));
     EXPECT_EQ(next().replicas, 3);
@@ -84,7 +87,7 @@ TEST_F(replica_rules, setting_turns_the_count_off) {
 
 TEST_F(replica_rules, waiter_asks_without_waiting_until_the_lock_is_free) {
     begin({.expects_no_write = true});
-    EXPECT_EQ(next().expectation, "0 0 0");
+    EXPECT_EQ(next().expectation, "0 0 0 3");
     EXPECT_FALSE(take(number(-1)));
     EXPECT_EQ(next().replicas, 1);
 }
@@ -111,24 +114,58 @@ TEST_F(replica_rules, short_command_timeout_outlasts_a_frozen_replica_but_not_a_
 TEST_F(replica_rules, replica_that_is_loading_is_left_out_until_one_more_counts) {
     begin({});
     EXPECT_FALSE(time_out());
-    EXPECT_EQ(next().expectation, "1 1 1");
+    EXPECT_EQ(next().expectation, "1 1 1 3");
     EXPECT_FALSE(take(only(0)));
-    EXPECT_EQ(next().expectation, "0 0 1");
+    EXPECT_EQ(next().expectation, "0 0 1 3");
     EXPECT_FALSE(take(number(-1)));
-    EXPECT_EQ(next().expectation, "1 1 0");
+    EXPECT_EQ(next().expectation, "1 1 0 3");
 }
 
 TEST_F(replica_rules, short_lease_does_without_silent_replicas_only_until_their_lag_tells) {
     const time_point start = now;
-    while (now + 100ms < start + silence_shows_after) {
+    int renewed = 0;
+    while (now + 200ms < start + silence_shows_after) {
         begin_renewal(600ms);
-        ASSERT_FALSE(time_out());
-        ASSERT_EQ(next().expectation, "");
+        if (time_out()) continue;  // the first renewal waits for all its time
+        ASSERT_EQ(next().replicas, 0);
         ASSERT_TRUE(take(number(1)).value());
+        ++renewed;
     }
+    EXPECT_GT(renewed, 10);
+    now = start + silence_shows_after;
     begin_renewal(600ms);
     EXPECT_FALSE(time_out());
     EXPECT_EQ(time_out().value().error(), errc::timed_out);
+}
+
+TEST_F(replica_rules, last_resort_comes_a_second_before_the_end_and_waits_for_the_replicas_that_report) {
+    known.counted(2, now);
+    const time_point end = now + 3300ms;
+    begin({.deadline = end, .lease_end = end});
+    EXPECT_FALSE(time_out());
+    EXPECT_EQ(now, end - 1s);
+    EXPECT_EQ(next().expectation, "0 0 0 2");
+    EXPECT_FALSE(take(number(-1)));
+    EXPECT_EQ(next().expectation, "0 1 0 2");
+    EXPECT_TRUE(take(number(1)).value());
+    EXPECT_EQ(known.online(), 2);
+    EXPECT_TRUE(known.may_have_stopped(now));
+}
+
+TEST_F(replica_rules, last_resort_does_not_recede_with_each_attempt_to_renew) {
+    const time_point end = now + 2s;
+    begin({.deadline = now + 500ms, .lease_end = end});
+    EXPECT_TRUE(time_out());
+    begin({.deadline = end, .lease_end = end});
+    EXPECT_EQ(next().deadline, end - 1s);
+}
+
+TEST_F(replica_rules, write_that_renews_no_lease_has_no_last_resort) {
+    begin({.deadline = now + 1s});
+    const error why = time_out().value().error();
+    EXPECT_EQ(why, errc::timed_out);
+    EXPECT_TRUE(is_unconfirmed(why));
+    EXPECT_TRUE(why.text().contains("wait_for_replicas = false"));
 }
 
 TEST_F(replica_rules, confirmation_or_another_number_ends_the_silence) {
@@ -187,14 +224,14 @@ struct listed_replicas : replica_rules {
 TEST_F(replica_rules, list_counts_only_while_the_script_cannot) {
     known.listed(3);
     begin({});
-    EXPECT_EQ(next().expectation, "1 1 0");
+    EXPECT_EQ(next().expectation, "1 1 0 3");
     EXPECT_FALSE(take(only(0)));
     next();
     EXPECT_FALSE(take(number(-31)));
     known.listed(3);
-    EXPECT_EQ(next().expectation, "3 3 0 listed");
+    EXPECT_EQ(next().expectation, "3 3 0 3 listed 3 ask");
     EXPECT_FALSE(take(only(2)));
-    EXPECT_EQ(next().expectation, "2 2 0");
+    EXPECT_EQ(next().expectation, "2 2 0 3");
 }
 
 TEST_F(listed_replicas, are_left_out_one_by_one_after_their_silence) {
@@ -263,6 +300,41 @@ TEST_F(listed_replicas, follow_the_topology) {
     EXPECT_EQ(replicas_of_a_write(), 0);
     known.listed(100);
     EXPECT_EQ(replicas_of_a_write(), 30);
+}
+
+TEST_F(listed_replicas, are_named_to_a_waiter_that_may_find_the_lock_free) {
+    begin({.expects_no_write = true});
+    EXPECT_EQ(next().expectation, "0 0 0 3 listed 2 ask");
+    EXPECT_FALSE(take(found(0)));
+    EXPECT_EQ(next().replicas, 2);
+}
+
+TEST_F(listed_replicas, end_no_short_lease) {
+    const time_point end = now + 2s;
+    begin({.deadline = end, .lease_end = end});
+    EXPECT_FALSE(time_out());
+    EXPECT_EQ(now, end - 1s);
+    EXPECT_EQ(next().expectation, "0 0 0 0 listed 0");
+}
+
+TEST_F(listed_replicas, include_those_that_wait_has_found_but_none_twice) {
+    begin({});
+    next();
+    EXPECT_FALSE(take(found(3)));
+    EXPECT_EQ(next().replicas, 3);
+    known.listed(3);
+    EXPECT_EQ(replicas_of_a_write(), 3);
+}
+
+TEST_F(listed_replicas, that_were_left_out_are_not_found_again_while_they_may_hang) {
+    let_fall_silent(1);
+    EXPECT_FALSE(known.asks_wait(now + 1h));
+    known.listed(1);
+    known.found(2, now);
+    EXPECT_EQ(next().expectation, "1 1 0 3 listed 1");
+    now += server_drops_after;
+    known.found(2, now);
+    EXPECT_EQ(replicas_of_a_write(), 2);
 }
 
 TEST_F(listed_replicas, never_lower_the_named_number) {
