@@ -85,11 +85,13 @@ def missing_tests(test: str) -> list[str]:
     """What this command names and the sources of its program lack. GoogleTest would pass a filter that fits nothing."""
     program, *arguments = shlex.split(test)
     kind, _, name = program.partition("_")
-    folder = next((one for one in (ROOT / "tests" / kind / name, ROOT / "tests" / name) if one.is_dir()), None)
+    folders = (ROOT / "tests" / parent / name for parent in (kind, "", "simulation"))
+    folder = next((one for one in folders if one.is_dir()), None)
     if folder is None:
         return [f"{test}: no folder of tests/ has this program"]
     sources = "".join(file.read_text() for file in folder.glob("*.cpp"))
-    names = [f"{suite}.{one}" for suite, one in re.findall(r"^\w*TEST\w*\((\w+),\s+(\w+)\)", sources, re.MULTILINE)]
+    found = re.findall(r"^\w*(?:TEST|SCENARIO)\w*\((\w+),\s+(\w+)[,)]", sources, re.MULTILINE)
+    names = [f"{suite}.{one}" for suite, one in found]
     missing = []
     for option, _, value in (argument.partition("=") for argument in arguments):
         if option == "--only" and not (folder / f"{value}.cpp").is_file():
