@@ -18,8 +18,8 @@ bool shows_cluster(const command_facts& command, std::string_view reply, int pro
 error with_way_to_seed(const error& why) {
     if (why != errc::cannot_connect && why != errc::timed_out && why != errc::no_topology) return why;
     return error{{.code = why.which(),
-                  .text = why.text() + " (the server in the URL is a node of a cluster, so the client needs the other "
-                                       "nodes; to use only that server, add cluster=no to the URL)",
+                  .text = why.text() + " (the URL names a node of a cluster: if its nodes announce wrong addresses, "
+                                       "set config::address_remap; to use only that node, add cluster=no)",
                   .server_code = std::string{why.server_code()}}};
 }
 

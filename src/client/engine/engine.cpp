@@ -1,5 +1,6 @@
 #include "client/engine/engine.hpp"
 
+#include <algorithm>
 #include <cassert>
 #include <string>
 
@@ -133,7 +134,10 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
         const bool sent = r.route.attempt.at() != routing::no_node;
         const bool is_unsent_call = r.is_from_user() && ran == executed::no;
         error named = is_unsent_call ? base::naming_refused_login(why, obstacle_of(router(), r, why)) : why;
-        if (is_unsent_call && has_become_cluster_ && !has_reached_node_of(r)) named = routing::with_way_to_seed(named);
+        // With only the seed, a change of users would succeed, and miss the other nodes.
+        if (is_unsent_call && has_become_cluster_ && !has_reached_node_of(r) &&
+            !routing::must_reach_all(*r.facts().info))
+            named = routing::with_way_to_seed(named);
         return named.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
                           r.route.attempt.sends(), ran);
     } catch (const std::bad_alloc&) {
@@ -145,6 +149,11 @@ bool engine::has_reached_node_of(const request& r) const noexcept {
     const routing::attempt& tried = r.route.attempt;
     const routing::node_id node = tried.has_slot() ? router().primary(tried.slot()) : tried.at();
     return router().ready() && (node == routing::no_node || has_connected_to(node));
+}
+
+bool engine::misses_found_cluster() const noexcept {
+    const auto is_reached = [this](routing::node_id node) { return has_connected_to(node); };
+    return has_become_cluster_ && (!router().ready() || !std::ranges::all_of(router().heads(), is_reached));
 }
 
 error engine::end_reason() const noexcept {

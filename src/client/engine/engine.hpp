@@ -206,6 +206,8 @@ class engine final : public connection_context {
     void decide_layout(const detail::server_kind& servers);
     /// Whether it was made for a single server.
     [[nodiscard]] bool has_become_cluster() const noexcept { return has_become_cluster_; }
+    /// The same, and it has never reached some primary of its cluster.
+    [[nodiscard]] bool misses_found_cluster() const noexcept;
     /// The calls that have waited go on.
     void go_on_in_layout() noexcept;
     /// Ends every request with `client_closed` and refuses new ones. Pops that were sent may end later, and with their

@@ -147,6 +147,10 @@ SCENARIO_FOR(found_cluster, names_the_option_for_a_node_that_it_has_never_reache
     either_client c{kind, plain(servers)};
     EXPECT_THAT(call(c, incr("a")).error().text(), HasSubstr("cluster=no"));
     EXPECT_THAT(call(c, dbsize()).error().text(), HasSubstr("cluster=no"));
+    client listener{plain(servers)};
+    subscriber feed = listener.subscriber();
+    feed.ssubscribe("a");
+    EXPECT_THAT(feed.ready().error().text(), HasSubstr("cluster=no"));
     EXPECT_EQ(call(c, incr("c")).value(), 1);
     servers.primary(1).crash();
     pass(10ms);

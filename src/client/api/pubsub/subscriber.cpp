@@ -13,6 +13,7 @@
 #include "client/pubsub/subscription_hub.hpp"
 #include "io/context.hpp"
 #include "routing/key_pattern.hpp"
+#include "routing/layout_rule.hpp"
 
 #include <valkeyxx/async_subscriber.hpp>
 
@@ -147,7 +148,8 @@ error not_in_time(clients::subscriber_queue& queue, std::chrono::milliseconds ti
     if (hub != nullptr && hub->last_problem()) {
         text += "; the last error was: " + hub->last_problem()->message();
     }
-    const error late{errc::timed_out, std::move(text)};
+    error late{errc::timed_out, std::move(text)};
+    if (awaits_readiness && engine->misses_found_cluster()) late = routing::with_way_to_seed(late);
     return base::naming_refused_login(late, awaits_readiness ? &late : nullptr);
 }
 
