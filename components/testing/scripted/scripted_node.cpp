@@ -92,7 +92,7 @@ reply scripted_node::respond_to_upkeep(client_state& from, const command_words& 
                            {"version", "8.0.0"},
                            {"proto", from.resp3 ? 3 : 2},
                            {"id", from.id},
-                           {"mode", "cluster"},
+                           {"mode", "standalone"},  // else each client would become that of a cluster
                            {"role", "master"},
                            {"modules", reply::array({})}});
     }

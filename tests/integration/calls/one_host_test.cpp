@@ -209,12 +209,13 @@ TEST(one_host_of_a_cluster, may_be_a_replica_or_have_reads_from_replicas) {
     EXPECT_TRUE(client{url_of(servers.primary_of("a"), "&read_from=prefer_replica")}.try_execute(get("b")));
 }
 
-TEST(one_host_of_a_cluster, is_a_single_server_for_a_user_who_may_not_ask) {
+TEST(one_host_of_a_cluster, needs_an_option_for_a_user_who_may_not_ask) {
     const local_cluster servers{{.shards = 2, .replicas = 0}};
     cluster{servers.url(patient)}.execute("ACL", "SETUSER", "app", "on", ">pw", "~*", "+@read", "+@write");
     client c{url_of(servers.primary_of("a"), "&username=app&password=pw")};
-    EXPECT_EQ(c.execute(incr("a")), 1);
-    EXPECT_THAT(c.try_execute(incr("b")).error().message(), HasSubstr("cluster"));
+    EXPECT_THAT(c.try_execute(incr("a")).error().message(), HasSubstr("cluster=no"));
+    client alone{url_of(servers.primary_of("a"), "&username=app&password=pw&cluster=no")};
+    EXPECT_EQ(alone.execute(incr("a")), 1);
 }
 
 TEST(one_host_of_a_cluster, is_reached_with_tls_and_a_password) {

@@ -259,7 +259,7 @@ TEST_F(cli_scope_in_cluster, the_prompt_refuses_also_after_connect) {
     EXPECT_EQ(keys(), "11");
 }
 
-TEST(cli_scope, a_node_without_slots_gets_its_scripts_and_is_missed_only_by_changes) {
+TEST(cli_scope, a_node_without_slots_gets_its_scripts_and_is_missed_only_by_changes_of_the_primaries) {
     valkey_cluster nodes{{.shards = 1, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
     nodes.wait();
     const valkey_server& spare = nodes.add_shard();
@@ -273,8 +273,8 @@ TEST(cli_scope, a_node_without_slots_gets_its_scripts_and_is_missed_only_by_chan
     EXPECT_EQ(exec(url, {"PING"}), success("PONG\n"));
     EXPECT_EQ(exec(url, {"DBSIZE"}).exit_code, 0);
     const auto changed = exec(url, {"--all-nodes", "CONFIG", "SET", "hz", "11"});
-    EXPECT_EQ(changed.exit_code, 1);
-    EXPECT_TRUE(mentions(changed.err, "not reached: " + spare.address() + ": it has no slots"));
+    EXPECT_EQ(changed.exit_code, 0);
+    EXPECT_EQ(spare.admin().call({"CONFIG", "GET", "hz"}).items.at(1).text, "11");
     for (const char* mode : {"prompt", "pipe"}) {
         EXPECT_EQ(feed("FLUSHDB\n", {mode, "--url", url, "--all-primaries"}).exit_code, 0) << mode;
         const auto done = feed("CONFIG SET hz 12\n", {mode, "--url", url, "--all-primaries"});

@@ -145,14 +145,16 @@ TEST_F(one_server, unknown_commands_are_asked_about_once) {
 
 TEST_F(one_server, of_a_cluster_refuses_what_belongs_to_others_and_says_why) {
     auto& nodes = world<servers>().nodes;
-    client c{url_of(nodes.primary(0))};
+    config alone = parse_url(url_of(nodes.primary(0))).value();
+    alone.never_cluster = true;
+    client c{alone};
     int refused = 0;
     for (const char* key : {"a", "b", "c", "d"}) {
         const auto r = c.try_execute(set(key, "v"));
         if (r) continue;
         ++refused;
         EXPECT_TRUE(r.error().text().starts_with("MOVED")) << r.error().text();
-        EXPECT_NE(r.error().text().find("valkeyxx::cluster"), std::string::npos) << r.error().text();
+        EXPECT_NE(r.error().text().find("cluster=yes"), std::string::npos) << r.error().text();
         EXPECT_EQ(r.error().executed(), executed::no);
     }
     EXPECT_GT(refused, 0);

@@ -293,7 +293,7 @@ TEST(cluster_async, refuses_more_than_may_be_under_way) {
     std::atomic<int> refused{0};
     latch open{1000};
     for (int i = 0; i < 1000; ++i) {
-        client.execute(raw("DEBUG", "SLEEP", "0"), [&](result<value> r) {
+        client.execute(raw("ECHO", "x"), [&](result<value> r) {
             ++(r ? done : refused);
             if (!r) {
                 EXPECT_EQ(r.error(), errc::queue_full) << r.error().message();

@@ -75,6 +75,7 @@ class cluster_commands : public ::testing::TestWithParam<int> {
         config c{.seeds = {{"127.0.0.1", server.port()}}};
         c.protocol = GetParam();
         c.command_timeout = stretched(5s);
+        c.never_cluster = true;
         return c;
     }
     static std::uint16_t port_of_a() { return world<strangers>().a.port(); }

@@ -115,7 +115,7 @@ TEST_P(commands, acl_log_tells_what_was_not_allowed) {
 }
 
 TEST_P(commands, acl_files_need_a_setting) {
-    EXPECT_EQ(refusal(acl_load()), "ERR");
+    EXPECT_EQ(refusal(acl_load(), on_default_node()), "ERR");
     EXPECT_EQ(refusal(acl_save()), "ERR");
 }
 

@@ -64,7 +64,10 @@ TEST_P(commands, a_newer_option_is_refused_by_a_server_without_it) {
     };
     std::erase_if(lacking, [](const auto& one) { return server_has(one.first); });
     if (lacking.empty()) GTEST_SKIP() << "needs an older server";
-    for (const auto& [feature, call] : lacking) EXPECT_EQ(refusal(call), "ERR") << feature;
+    for (const auto& [feature, call] : lacking) {
+        const bool needs_node = std::string_view{feature}.starts_with("BGSAVE");
+        EXPECT_EQ(needs_node ? refusal(call, on_default_node()) : refusal(call), "ERR") << feature;
+    }
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ TEST_P(commands, flushes_leave_nothing) {
 }
 
 TEST_P(commands, swapdb_needs_databases_that_are_there) {
-    EXPECT_EQ(refusal(swapdb(0, 1'000'000)), "ERR");
+    EXPECT_EQ(refusal(swapdb(0, 1'000'000), on_default_node()), "ERR");
 }
 
 TEST_P(commands, info_has_the_sections_that_are_asked_for) {

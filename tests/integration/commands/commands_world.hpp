@@ -53,9 +53,9 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
         return client().try_execute(c);
     }
     /// The code of the server's error, "" if there is none.
-    template <class R>
-    std::string refusal(const command<R>& c) {
-        const auto r = attempt(c);
+    template <class R, class... Target>
+    std::string refusal(const command<R>& c, const Target&... to) {
+        const auto r = client().try_execute(c, to...);
         return r ? std::string{} : std::string{r.error().server_code()};
     }
     /// Whether the servers know a command ("client|list" for a subcommand).
