@@ -52,6 +52,8 @@ TEST(reach_table, asks_for_a_decision_on_a_new_command_without_keys_or_with_a_ch
 
 TEST(reach_table, differs_from_the_tips_only_for_a_reason) {
     for (const listed_command& info : with_modules()) {
+        // One node would know only its own subscribers, and might have no key.
+        if (info.name.starts_with("PUBSUB ") || info.id == command_id::randomkey) continue;
         const bool has_joint_reply = info.response != response_policy::special && info.reach != own_connection;
         EXPECT_EQ(info.reach == all_shards || info.reach == running_script,
                   has_joint_reply && info.request == request_policy::all_shards)

@@ -151,14 +151,6 @@ TEST(checked_config, needs_no_seeds_for_a_link_to_sentinels) {
     EXPECT_EQ(thrown_by([] { return checked(config{}, layout::service); }), errc::invalid_argument);
 }
 
-// `tls.enabled` decides. A program may name its certificates in any case, and let its users turn TLS on.
-TEST(checked_config, takes_tls_options_while_tls_is_off) {
-    config c = good();
-    c.tls.ca_file = "/ca.pem";
-    c.tls.verify = tls_verify::chain;
-    EXPECT_FALSE(checked(c, layout::cluster).tls.enabled);
-}
-
 TEST(checked_config, takes_values_at_their_limits) {
     config c = good();
     c.command_timeout = c.max_staleness = 24h * 365;

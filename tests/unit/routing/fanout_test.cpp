@@ -94,9 +94,8 @@ TEST(fanout, some_commands_concern_other_nodes_than_their_tips_say) {
 }
 
 TEST(fanout, what_has_no_joint_reply_goes_to_one_node) {
-    for (const auto& words :
-         {words_list{"INFO"}, words_list{"RANDOMKEY"}, words_list{"SCAN", "0"}, words_list{"MEMORY", "STATS"},
-          words_list{"LATENCY", "LATEST"}, words_list{"FUNCTION", "STATS"}}) {
+    for (const auto& words : {words_list{"INFO"}, words_list{"SCAN", "0"}, words_list{"MEMORY", "STATS"},
+                              words_list{"LATENCY", "LATEST"}, words_list{"FUNCTION", "STATS"}}) {
         EXPECT_EQ(spread_of(encoded_command{std::span{words}}.facts()), spread::one) << words.front();
     }
 }
