@@ -116,7 +116,7 @@ std::optional<error> copied_command::outcome() {
         if (std::ranges::none_of(copies_, is_for_it)) missed(replica, is_down);
     }
     if (missed_.empty()) return std::nullopt;
-    const error why = routing::missed_replicas(missed_);
+    error why = routing::missed_replicas(missed_);
     if (routing::must_reach_all(*whole_.facts().info)) return why;
     engine_.report().warn("nodes_left_out", errc::unknown_node, whole_.name() + ": " + why.text());
     return std::nullopt;
