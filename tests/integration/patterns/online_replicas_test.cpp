@@ -325,9 +325,11 @@ TEST_P(default_cluster_lock, is_not_prolonged_while_a_replica_lags) {
     ASSERT_TRUE(mine.acquire());
     servers.stall_replication("l");
     const auto prolonged = mine.prolong(1h);
-    ASSERT_EQ(failure_of(prolonged), errc::lock_lost);
+    // The call gives up about when the lease ends, so either may come first.
+    ASSERT_THAT(failure_of(prolonged), ::testing::AnyOf(errc::lock_lost, errc::timed_out));
     EXPECT_THAT(prolonged.error().message(), HasSubstr("wait_for_replicas"));
-    EXPECT_FALSE(mine->held());
+    poll_until(
+        "the lease to end", [&] { return !mine->held(); }, 20s);
     EXPECT_NEAR(db.execute<int>("TTL", "l"), 3600, 600);
 }
 
