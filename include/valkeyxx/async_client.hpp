@@ -51,7 +51,7 @@ class client_extension;
 class scan_operation;
 }  // namespace detail
 
-/// An asynchronous client for one server, or for the primary of a service that sentinels monitor (see `client`).
+/// An asynchronous client for one server, its cluster, or a service that sentinels monitor (see `client`).
 /// `async_cluster` derives from it. Thread-safe.
 ///
 /// Every call takes a completion handler: a callback, or an Asio completion token. It is called exactly once: a

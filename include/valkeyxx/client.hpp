@@ -47,10 +47,10 @@ class waiting_scan;
 void pause(client& c, std::chrono::microseconds time);
 }  // namespace detail
 
-/// A synchronous client for one server. With `config::service` it follows the primary of a service that sentinels
-/// monitor, over any number of failovers. It sends reads to that service's replicas, or to `config::replicas`, if
-/// `config::reads` says so. `cluster` derives from `client`, so a function that takes a `client&` works with both.
-/// With `config::cluster`, a `client` is itself a client for a cluster.
+/// A synchronous client for one server, or for the whole cluster if that server is a node of one: see
+/// `config::never_cluster`. With `config::service` it follows the primary of a service that sentinels monitor, over any
+/// number of failovers. It sends reads to that service's replicas, or to `config::replicas`, if `config::reads` says
+/// so. `cluster` derives from `client`, so a function that takes a `client&` works with both.
 ///
 /// Thread-safe: any number of threads can share a client. Ordinary commands share one connection to each node. The
 /// client connects on first use. The calling threads do its I/O, so nothing happens between calls; the next call
