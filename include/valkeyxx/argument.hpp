@@ -13,6 +13,7 @@
 #include <type_traits>
 
 #include <valkeyxx/detail/codec_hook.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx {
 
@@ -58,6 +59,8 @@ class argument {
             write(static_cast<std::uint64_t>(n));
         }
     }
+    template <detail::plain_number Number>
+    argument(exact<Number> n) noexcept : argument{Number{n}} {}
     /// "1" or "0".
     template <std::same_as<bool> Truth>
     argument(Truth on) noexcept : text_{on ? "1" : "0"}, size_{1} {}

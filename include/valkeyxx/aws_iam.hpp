@@ -13,6 +13,7 @@
 
 #include <valkeyxx/credentials.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -35,7 +36,7 @@ struct aws_iam_options {
     std::string user = {};
     /// Open connections authenticate with a new token after this time: more than 0, and at most 14 minutes. A token is
     /// valid for 15 minutes, and the services close a connection 12 hours after it has last authenticated.
-    std::chrono::milliseconds renew_after = std::chrono::minutes{10};
+    time_span renew_after = std::chrono::minutes{10};
 };
 
 /// The keys of an IAM user or role. They do not appear in errors, logs or metrics.

@@ -16,6 +16,8 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/commands/hashes.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/exact.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -89,12 +91,12 @@ template <std::same_as<borrowed> Borrowed>
 [[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, const set_options& options = {}) {
     return detail::with_borrowed(commands::set(key, "", options), 2, bytes);
 }
-template <std::same_as<borrowed> Borrowed, std::convertible_to<std::chrono::milliseconds> Duration>
+template <std::same_as<borrowed> Borrowed, std::convertible_to<time_span> Duration>
 [[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, const Duration& expiry) {
     return detail::with_borrowed(commands::set(key, "", expiry), 2, bytes);
 }
 template <std::same_as<borrowed> Borrowed>
-[[nodiscard]] command<std::int64_t> setrange(std::string_view key, std::int64_t offset, Borrowed bytes) {
+[[nodiscard]] command<std::int64_t> setrange(std::string_view key, exact<std::int64_t> offset, Borrowed bytes) {
     return detail::with_borrowed(commands::setrange(key, offset, ""), 3, bytes);
 }
 template <std::same_as<borrowed> Borrowed>

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <valkeyxx/detail/requirements.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -41,14 +42,14 @@ struct cache_options {
     std::size_t max_entry_bytes = 1'048'576;
     /// The maximum time for which a reply is cached, whatever `.cached()` says. At least 1 ms.
     /// URL: cache_longest_ttl
-    std::chrono::milliseconds longest_ttl{3'600'000};
+    time_span longest_ttl = std::chrono::hours{1};
     /// The longest time by which a cached reply can be out of date if its node stops responding. The client uses the
     /// cached replies of a connection only if that connection has answered a request that was sent within this time.
     /// After half of this time, a hit makes the client send such a request. In a cluster, this is also the longest time
     /// for which the absence of a key is cached, because servers do not report a new key while its slot is being moved.
     /// At least 2 ms.
     /// URL: cache_max_silence
-    std::chrono::milliseconds max_silence{1000};
+    time_span max_silence = std::chrono::seconds{1};
     /// Which replies the client removes when the cache is full.
     /// URL: cache_eviction=least_recently_used|least_frequently_used
     cache_eviction eviction = cache_eviction::least_recently_used;
@@ -72,7 +73,7 @@ struct cache_options {
     /// this interval it looks only that often, so a reply can be that much older. Threads then get cached replies
     /// without waiting for each other, and their decoders can run at the same time. 0: it looks each time.
     /// URL: cache_check_interval
-    std::chrono::milliseconds check_interval{0};
+    time_span check_interval = {};
 };
 
 /// Statistics of the cache, as of one moment.

@@ -27,10 +27,12 @@
 #include <valkeyxx/detail/caller_memory.hpp>
 #include <valkeyxx/detail/handling.hpp>
 #include <valkeyxx/detail/reply_pairs.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/request_memory.hpp>
 #include <valkeyxx/retry_on.hpp>
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -304,8 +306,8 @@ class [[nodiscard]] command {
     /// fail with `invalid_argument`, and so do all if `ttl` is not positive. Without a cache, in sessions and
     /// transactions, with a target that names nodes, and for XINFO STREAM, XINFO GROUPS and MEMORY USAGE, the server
     /// always answers. See docs/cache.md.
-    [[nodiscard]] command cached(std::chrono::milliseconds ttl) const& { return command{*this}.cached_for(ttl); }
-    [[nodiscard]] command cached(std::chrono::milliseconds ttl) && { return std::move(cached_for(ttl)); }
+    [[nodiscard]] command cached(time_span ttl) const& { return command{*this}.cached_for(ttl); }
+    [[nodiscard]] command cached(time_span ttl) && { return std::move(cached_for(ttl)); }
 
     /// The same command, but the client tries it again only after these failures, whatever `config::retries` says.
     /// Example: `get("user:1").retry(retry_on::nothing)`
@@ -317,8 +319,8 @@ class [[nodiscard]] command {
     ///
     /// For a command that blocks, the limit includes the time for which it may block. A limit that is not positive
     /// fails with `invalid_argument`. Limits above four seconds may be shorter by up to a thousandth.
-    [[nodiscard]] command within(std::chrono::milliseconds limit) const& { return command{*this}.limited_to(limit); }
-    [[nodiscard]] command within(std::chrono::milliseconds limit) && { return std::move(limited_to(limit)); }
+    [[nodiscard]] command within(time_span limit) const& { return command{*this}.limited_to(limit); }
+    [[nodiscard]] command within(time_span limit) && { return std::move(limited_to(limit)); }
 
     /// The same read, but answered by these nodes, whatever `config::reads` says. Each value allows the primary to
     /// answer. It does so for commands that write, with cached() or a named exactly_once(), and in a session that is
@@ -334,10 +336,8 @@ class [[nodiscard]] command {
     /// It replaces `config::max_staleness`. If `config::reads` is `primary` and the command has no read(), it implies
     /// `read_from::prefer_replica`. With cached(), the shorter of the two times applies to both. Has no effect on
     /// commands that write. As the first command of a session, it selects the primary. See docs/replicas.md.
-    [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) const& {
-        return command{*this}.bounded_by(bound);
-    }
-    [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) && { return std::move(bounded_by(bound)); }
+    [[nodiscard]] command at_most_stale(time_span bound) const& { return command{*this}.bounded_by(bound); }
+    [[nodiscard]] command at_most_stale(time_span bound) && { return std::move(bounded_by(bound)); }
 
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
     /// the client by default repeats only reads (docs/errors.md). A session repeats only its first command. Example:
@@ -357,10 +357,10 @@ class [[nodiscard]] command {
     /// The same, under a name: whoever runs a command with this name in the same slot within `kept_for`, in any
     /// process, gets the reply of the first run, and the command does not run again. Example:
     /// `decrby("stock:7", 2).exactly_once("order-4711", 24h)`
-    [[nodiscard]] command exactly_once(std::string_view name, std::chrono::milliseconds kept_for) const& {
+    [[nodiscard]] command exactly_once(std::string_view name, time_span kept_for) const& {
         return command{*this}.effective_once(name, kept_for);
     }
-    [[nodiscard]] command exactly_once(std::string_view name, std::chrono::milliseconds kept_for) && {
+    [[nodiscard]] command exactly_once(std::string_view name, time_span kept_for) && {
         return std::move(effective_once(name, kept_for));
     }
 
@@ -372,8 +372,8 @@ class [[nodiscard]] command {
     /// that exists) waits until the replicas have what it has found. Has no effect on reads, except find_outcome().
     /// Other commands that replicas do not get (PUBLISH, CONFIG SET), and commands after MULTI in a session, fail with
     /// `invalid_argument`.
-    [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }
-    [[nodiscard]] command confirmed_by(int replicas) && { return std::move(replicated_to(replicas)); }
+    [[nodiscard]] command confirmed_by(exact<int> replicas) const& { return command{*this}.replicated_to(replicas); }
+    [[nodiscard]] command confirmed_by(exact<int> replicas) && { return std::move(replicated_to(replicas)); }
 
     /// The same command, but on an exclusive connection, so that other calls do not wait behind a large request or
     /// reply. It has no defined order relative to them. Example: `get("video:7").apart()`

@@ -22,6 +22,7 @@
 #include <valkeyxx/message.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/subscriber.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -84,16 +85,14 @@ class command_monitor {
     /// Waits for the next command or event. Throws as subscriber::next().
     monitored_command next() { return detail::read_monitored(feed_.next()); }
     /// Waits up to `timeout`; nullopt if nothing has arrived by then.
-    [[nodiscard]] std::optional<monitored_command> next(std::chrono::milliseconds timeout) {
-        return read(feed_.next(timeout));
-    }
+    [[nodiscard]] std::optional<monitored_command> next(time_span timeout) { return read(feed_.next(timeout)); }
     /// Returns what has already arrived, or nullopt. Does not wait.
     [[nodiscard]] std::optional<monitored_command> try_next() { return read(feed_.try_next()); }
 
     /// Waits up to `timeout` until all selected nodes report their commands. Errors: `timed_out`, with the last problem
     /// in its text (the client continues to retry); `server_error` or `access_denied` if a node rejects MONITOR;
     /// `unknown_node` if a selected node is not in the topology; `client_closed`; `queue_full`.
-    result<void> ready(std::chrono::milliseconds timeout = std::chrono::seconds{5}) { return feed_.ready(timeout); }
+    result<void> ready(time_span timeout = std::chrono::seconds{5}) { return feed_.ready(timeout); }
 
     /// `messages` counts commands; `subscriptions` and `live` count nodes.
     [[nodiscard]] subscriber_stats statistics() const { return feed_.statistics(); }

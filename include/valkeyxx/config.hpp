@@ -20,6 +20,7 @@
 #include <valkeyxx/proxy.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/retry_on.hpp>
+#include <valkeyxx/time_span.hpp>
 #include <valkeyxx/tls.hpp>
 
 namespace valkeyxx {
@@ -103,11 +104,11 @@ struct config {
     std::shared_ptr<credential_source> sentinel_credentials = {};
     /// Limit for establishing a connection to a sentinel. 0: as `connect_timeout`.
     /// URL: sentinel_connect_timeout
-    std::chrono::milliseconds sentinel_connect_timeout{0};
+    time_span sentinel_connect_timeout = {};
     /// Limit for a command at a sentinel. With 0, the commands of a `sentinel` client have `command_timeout`, and the
     /// client's own queries for the primary and replicas have 1 s or `connect_timeout`, whichever is less.
     /// URL: sentinel_command_timeout
-    std::chrono::milliseconds sentinel_command_timeout{0};
+    time_span sentinel_command_timeout = {};
     /// The client ignores a sentinel that knows fewer other sentinels than this: it may be cut off from them.
     /// URL: min_other_sentinels
     std::int64_t min_other_sentinels = 0;
@@ -184,21 +185,21 @@ struct config {
 
     /// Limit for establishing a connection: name resolution, TCP, TLS and handshake together. At least 1 ms.
     /// URL: connect_timeout
-    std::chrono::milliseconds connect_timeout{1000};
+    time_span connect_timeout = std::chrono::seconds{1};
     /// The kernel probes a connection on which nothing has arrived for this long, and again after each third of this
     /// time. If the peer does not answer, the kernel ends the connection once the limit of `tcp_user_timeout` has
     /// passed as well. If that option is 0, it does so after three unanswered probes. The time is rounded up to whole
     /// seconds, and is at most 32767 s. 0: the client does not turn on TCP keepalive. See TCP_KEEPIDLE in tcp(7).
     /// URL: tcp_keepalive
-    std::chrono::milliseconds tcp_keepalive{15'000};
+    time_span tcp_keepalive = std::chrono::seconds{15};
     /// The kernel ends a connection if the peer has not accepted sent data for this long, or for `command_timeout` if
     /// that is longer. At most 24 h. 0: the limit of the system, about 15 minutes. See TCP_USER_TIMEOUT in tcp(7).
     /// URL: tcp_user_timeout
-    std::chrono::milliseconds tcp_user_timeout{10'000};
+    time_span tcp_user_timeout = std::chrono::seconds{10};
     /// Limit for a command, from the call to its result: includes connecting, waiting, redirects and retries. At least
     /// 1 ms.
     /// URL: command_timeout
-    std::chrono::milliseconds command_timeout{5000};
+    time_span command_timeout = std::chrono::seconds{5};
     /// If this is on, blocking commands such as BLPOP have to finish within `command_timeout`, like other commands. If
     /// it is off, the time that a command may block is added to its timeout, and a command that blocks indefinitely has
     /// no deadline.
@@ -209,7 +210,7 @@ struct config {
     /// replaced: see docs/connecting.md. 0: the client sends the command once with its whole time, and makes no such
     /// checks.
     /// URL: blocking_check_interval
-    std::chrono::milliseconds blocking_check_interval{3000};
+    time_span blocking_check_interval = std::chrono::seconds{3};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.
     /// With 0, the client of a single server uses no other address than that of its URL.
     /// URL: max_redirects
@@ -235,18 +236,18 @@ struct config {
     retry_on retries = retry_on::usual;
     /// The first pause before a command is tried again. It ends early if a new topology arrives. At least 1 ms.
     /// URL: retry_delay
-    std::chrono::milliseconds retry_delay{5};
+    time_span retry_delay = std::chrono::milliseconds{5};
     /// The longest pause before a command is tried again; at least `retry_delay`. After LOADING, NOREPLICAS, BUSY, OOM
     /// and MISCONF, pauses can grow to two and a half times this value.
     /// URL: max_retry_delay
-    std::chrono::milliseconds max_retry_delay{100};
+    time_span max_retry_delay = std::chrono::milliseconds{100};
     /// How the pauses grow.
     /// URL: retry_pauses=spread|full_jitter|equal_jitter|doubling
     retry_pauses pauses = retry_pauses::spread;
     /// Returns the pause before the given retry of a command (1, 2 ...), instead of `retry_delay`, `max_retry_delay`
     /// and `pauses`; less than 1 ms counts as 1 ms. It runs while the client holds its lock, so it must not call the
     /// client. If it throws, the pause is `max_retry_delay`.
-    std::function<std::chrono::milliseconds(int retry)> pause_before = {};
+    std::function<time_span(int retry)> pause_before = {};
     /// The maximum number of unfinished commands in a client. `when_full` determines what happens to more.
     /// URL: max_in_flight
     std::size_t max_in_flight = 100'000;
@@ -290,17 +291,17 @@ struct config {
     /// An exclusive connection is closed when it has not been used for this long. A synchronous client closes it in its
     /// next call.
     /// URL: exclusive_idle_timeout
-    std::chrono::milliseconds exclusive_idle_timeout{60'000};
+    time_span exclusive_idle_timeout = std::chrono::minutes{1};
     /// A node is suspected if it has not answered its oldest command, and has sent nothing else, for this long. The
     /// client then asks the other nodes whether the node was replaced, and sends reads elsewhere. Detection takes up to
     /// twice this time. It is also how long a blocking pop waits for its reply after a cancellation or close().
     /// URL: suspect_after
-    std::chrono::milliseconds suspect_after{350};
+    time_span suspect_after = std::chrono::milliseconds{350};
     /// An asynchronous client sends a PING on a connection that has been idle for this long, and replaces the
     /// connection if there is no reply. In addition, every client sends a PING before the next command if a connection
     /// has had no reply for three times this long. 0: the client sends neither of these PINGs.
     /// URL: ping_interval
-    std::chrono::milliseconds ping_interval{10'000};
+    time_span ping_interval = std::chrono::seconds{10};
 
     /// Which nodes answer commands that only read. With `prefer_replica` and no `replicas`, a single server answers
     /// them even if it is a replica. For the other policies but `primary`, the client of a single server needs
@@ -319,7 +320,7 @@ struct config {
     /// before the call. Otherwise the primary answers. 0: no bound. command::at_most_stale() sets it for one command.
     /// Applies neither to targets that choose nodes, such as on(), nor to scans with `from_replicas`.
     /// URL: max_staleness
-    std::chrono::milliseconds max_staleness{0};
+    time_span max_staleness = {};
     /// A replica answers a read only if it is known to have every write of this client that the read could see.
     /// Otherwise the primary answers. Has the same exceptions as `max_staleness`.
     /// URL: read_own_writes=yes|no
@@ -339,12 +340,12 @@ struct config {
     /// If a call waits for the refresh, as topology_refresh() and commands for all shards or nodes do, the client
     /// shortens this time to at most 1 s. 0: no minimum.
     /// URL: refresh_interval
-    std::chrono::milliseconds refresh_interval{350};
+    time_span refresh_interval = std::chrono::milliseconds{350};
     /// The interval at which the client refreshes the topology even if nothing indicates a change. 0: the client
     /// chooses the interval, from 1 to 90 s, by its servers and its use. A synchronous client refreshes only during
     /// calls. Requires `auto_refresh`.
     /// URL: refresh_every
-    std::chrono::milliseconds refresh_every{0};
+    time_span refresh_every = {};
     /// Use only topologies that cover all slots. Until the client has one, commands fail with `no_topology`; after
     /// that, it keeps the last complete one.
     /// URL: require_full_coverage=yes|no
@@ -364,7 +365,7 @@ struct config {
     /// connection for this long, its subscriptions move to another node, provided that one can serve them: see
     /// docs/pubsub.md#notice-missed-messages. At least 2 ms.
     /// URL: subscription_timeout
-    std::chrono::milliseconds subscription_timeout{2000};
+    time_span subscription_timeout = std::chrono::seconds{2};
 
     /// Receives events: connections, redirects, changes of the topology and more. See observer.hpp.
     std::shared_ptr<observer> watcher = {};

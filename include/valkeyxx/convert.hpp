@@ -24,6 +24,7 @@
 #include <vector>
 
 #include <valkeyxx/detail/codec_hook.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx {
@@ -154,6 +155,12 @@ struct reply_to<T> {
         constexpr T largest = (std::numeric_limits<T>::max)();
         if ((narrow > largest || narrow < -largest) && static_cast<double>(narrow) != *n) {
             return detail::shape_error("a number in the range of the type asked for", v);
+        }
+        if constexpr (sizeof(T) < sizeof(double)) {
+            if (static_cast<double>(narrow) != *n && detail::is_whole<std::int64_t>(*n) &&
+                v.text().find_first_of(".eE") == std::string_view::npos) {
+                return detail::shape_error("an integer that the type asked for holds with all its digits", v);
+            }
         }
         return narrow;
     }

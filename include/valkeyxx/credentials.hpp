@@ -18,6 +18,7 @@
 
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -31,7 +32,7 @@ struct credentials {
     std::string password = {};  ///< empty: no authentication
     /// Connections request new credentials after this time, for example before a token expires. 0: only after
     /// credential_source::changed().
-    std::chrono::milliseconds renew_after{0};
+    time_span renew_after = {};
 };
 
 /// Supplies credentials: for each new connection, and for open ones when the credentials have changed. Any number of

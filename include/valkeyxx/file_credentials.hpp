@@ -9,6 +9,7 @@
 
 #include <valkeyxx/credentials.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -29,7 +30,7 @@ struct file_credentials_options {
     std::string username_file = {};
     /// Open connections read the files and authenticate again after this time; at most 24 hours. 0: only after
     /// credential_source::changed().
-    std::chrono::milliseconds renew_after = std::chrono::minutes{1};
+    time_span renew_after = std::chrono::minutes{1};
 };
 
 /// A source for `config::credentials` that opens the files by their names for each new connection and each renewal. So

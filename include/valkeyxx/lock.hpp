@@ -16,6 +16,8 @@
 #include <utility>
 
 #include <valkeyxx/client.hpp>
+#include <valkeyxx/exact.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -25,15 +27,15 @@ class cancel_source;
 struct lock_options {
     /// The time after which the server releases the lock if the owner neither releases nor extends it, for example
     /// after a crash. At least 1 ms; 0: never. Not set: 30 s.
-    std::optional<std::chrono::milliseconds> lease = std::nullopt;
+    std::optional<time_span> lease = std::nullopt;
     /// The average time between two attempts of acquire().
-    std::chrono::milliseconds retry_every{50};
+    time_span retry_every = std::chrono::milliseconds{50};
     /// Starts the lease again whenever a third of it has passed, until the lock is released or destroyed. Requires a
     /// lease other than 0. Not set: it does so if `lease` is not set either.
     std::optional<bool> renew = std::nullopt;
     /// At least so many replicas (at most 30) must have the lock, and each extension, even if fewer are online. If
     /// these are all replicas of the shard, no failover gives the lock to a second holder. 0: `config::confirmed_by`.
-    int confirmed_by = 0;
+    exact<int> confirmed_by = 0;
     /// Each acquisition gets a fencing_number().
     bool fencing = false;
     /// release() publishes a message, and acquire() waits for such a message between its attempts. It wakes
@@ -91,7 +93,7 @@ class lock : public basic_lock {
     /// Sends nothing. Throws `exception` with `invalid_argument` for invalid options.
     lock(client& c, std::string name, lock_options options = {});
     /// With this `lock_options::lease`, which it does not renew. Example: `lock mine{client, "reports", 10s}`
-    template <std::convertible_to<std::chrono::milliseconds> Duration>
+    template <std::convertible_to<time_span> Duration>
     lock(client& c, std::string name, const Duration& lease) : lock{c, std::move(name), lock_options{.lease = lease}} {}
     lock(lock&&) noexcept = default;
     lock& operator=(lock&&) = delete;
@@ -105,7 +107,7 @@ class lock : public basic_lock {
     [[nodiscard]] bool try_acquire();
     /// Makes attempts, also through an outage, until it has the lock or `patience` is over. The first one gets up to a
     /// second in any case. Returns whether it has the lock. Throws `exception` if the last attempt has failed.
-    [[nodiscard]] bool acquire(std::chrono::milliseconds patience);
+    [[nodiscard]] bool acquire(time_span patience);
 
     /// Releases the lock, also in a `cancel_scope` that is cancelled. Errors: `lock_lost` if its lease had ended;
     /// `invalid_argument` if it was not acquired or is already released. After any other error, the lock may still
@@ -113,9 +115,9 @@ class lock : public basic_lock {
     result<void> release();
     /// Sets the lease to this time from now, at least 1 ms; if the lock renews itself, only if that is later. Errors
     /// as release(); `invalid_argument` also for less than 1 ms.
-    result<void> extend(std::chrono::milliseconds lease);
+    result<void> extend(time_span lease);
     /// Adds this time to the rest of the lease. Errors as release(); `lock_lost` also if the lock has no limit.
-    result<void> prolong(std::chrono::milliseconds more);
+    result<void> prolong(time_span more);
 
     /// Ask the server whether this object, or any owner, holds the lock. While this object holds it, they give up when
     /// the lease ends; otherwise after one lease or a second, whichever is longer. Throw `exception`.

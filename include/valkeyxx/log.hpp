@@ -17,6 +17,7 @@
 #include <vector>
 
 #include <valkeyxx/observer.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -51,11 +52,11 @@ struct log_options {
     /// `left_out`. If there is none, a record "left_out" follows the first record after the period, or comes when the
     /// log is destroyed.
     std::size_t burst = 5;
-    std::chrono::milliseconds period{10'000};
+    time_span period = std::chrono::seconds{10};
     /// Log each command that fails.
     bool failed_commands = false;
     /// Log each command that takes longer than this; blocking commands are exempt. 0: none.
-    std::chrono::milliseconds slower_than{0};
+    time_span slower_than = {};
 };
 
 /// An observer that logs the events of one or more clients. Thread-safe.

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <valkeyxx/observer.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -25,7 +26,7 @@ struct metrics_options {
     std::size_t most_nodes = 256;
     /// prometheus_text() removes nodes without connections and without events for this long. Their counts continue as
     /// part of the node "gone".
-    std::chrono::seconds forget_after{600};
+    time_span forget_after = std::chrono::minutes{10};
     /// Labels for all samples, to distinguish several `metrics` objects, for example `{{"client", "orders"}}`. Names
     /// may contain letters, digits and '_'.
     std::vector<std::pair<std::string, std::string>> labels = {};

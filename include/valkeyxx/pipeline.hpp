@@ -19,6 +19,7 @@
 #include <valkeyxx/detail/command_bytes.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
 #include <valkeyxx/detail/hinted_reply.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/target.hpp>
 
 namespace valkeyxx {
@@ -74,7 +75,7 @@ class pipeline {
     void follow_redirects(bool follow) noexcept { follows_ = follow; }
     /// Each write succeeds only when so many replicas have it; see command::confirmed_by(). With 0, only the
     /// writes wait that ask for it themselves. clear() does not change this.
-    void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
+    void confirmed_by(exact<int> replicas) noexcept { options_.set_replicas(replicas); }
     /// With true, the pipeline uses one exclusive connection to each node; see command::apart(). Its commands keep
     /// their order within each slot. clear() does not change this.
     void apart(bool own_connections = true) noexcept { options_.set_apart(own_connections); }

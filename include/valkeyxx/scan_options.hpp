@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include <valkeyxx/detail/requirements.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx {
 
@@ -19,7 +20,7 @@ struct key_scan_options {
     std::string_view type = {};
     /// About how many keys a server examines in one step, at least 1. It serves no other clients during a step, about
     /// 0.1 ms for 1000 keys. Smaller steps make the scan slower, and others wait less.
-    std::int64_t count = 1000;
+    exact<std::int64_t> count = 1000;
     /// How many nodes are scanned at the same time, at least 1. Each round of steps waits for the slowest node.
     std::size_t parallel = 1;
     /// Return each key only once. The client then keeps the keys of all slots that are being scanned in memory, each
@@ -42,7 +43,7 @@ struct member_scan_options {
     /// Return only members that match this glob pattern; for a hash, it applies to the fields. "*" matches all.
     std::string_view match = "*";
     /// About how many members a server examines in one step, at least 1.
-    std::int64_t count = 1000;
+    exact<std::int64_t> count = 1000;
     /// Read from a replica, which may not have received the latest changes; from the primary if no replica answers.
     bool from_replicas = false;
 };

@@ -16,6 +16,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/endpoint.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx {
 
@@ -88,7 +89,8 @@ struct sentinel_peer {
 /// needs an election among the sentinels, and a primary that answers. Errors: also NOGOODPRIMARY.
 [[nodiscard]] command<void> sentinel_failover_coordinated(std::string_view service);
 /// Starts to monitor a service. Errors: ERR if the name is in use or the host is unknown.
-[[nodiscard]] command<void> sentinel_monitor(std::string_view service, const endpoint& primary, std::int64_t quorum);
+[[nodiscard]] command<void> sentinel_monitor(std::string_view service, const endpoint& primary,
+                                             exact<std::int64_t> quorum);
 /// Stops monitoring a service.
 [[nodiscard]] command<void> sentinel_remove(std::string_view service);
 /// Discards the state of the services whose names match the pattern: replicas, sentinels and failovers. Returns the

@@ -23,6 +23,7 @@
 #include <valkeyxx/message.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx {
@@ -189,24 +190,24 @@ class subscriber : public basic_subscriber {
     /// `queue_full` after `overflow::fail`.
     message next();
     /// Waits up to `timeout`; nullopt if nothing has arrived by then. Throws as next().
-    [[nodiscard]] std::optional<message> next(std::chrono::milliseconds timeout);
+    [[nodiscard]] std::optional<message> next(time_span timeout);
     /// Returns a message that has already arrived, or nullopt. Does not wait. Throws as next().
     [[nodiscard]] std::optional<message> try_next();
     /// As next() and try_next(), but discard the events before the message. If the full queue has dropped messages,
     /// one call throws `exception` with `queue_full`, and the next one continues with later messages.
     message next_message();
-    [[nodiscard]] std::optional<message> next_message(std::chrono::milliseconds timeout);
+    [[nodiscard]] std::optional<message> next_message(time_span timeout);
     [[nodiscard]] std::optional<message> try_next_message();
 
     /// Sends a PING on each connection that has subscriptions of this client, and returns how long the slowest answer
     /// took. Connections that are being made count as well. Errors: `timed_out`; `client_closed`; `queue_full`;
     /// `invalid_argument` if there is no subscription.
-    result<std::chrono::microseconds> ping(std::chrono::milliseconds timeout = std::chrono::seconds{5});
+    result<std::chrono::microseconds> ping(time_span timeout = std::chrono::seconds{5});
 
     /// Waits up to `timeout` until the servers have confirmed all subscriptions. Errors: `timed_out`, with the last
     /// problem in its text (the client continues to retry); `server_error` if a server refuses a subscription;
     /// `client_closed`; `queue_full`.
-    result<void> ready(std::chrono::milliseconds timeout = std::chrono::seconds{5});
+    result<void> ready(time_span timeout = std::chrono::seconds{5});
 
   private:
     friend class client;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <valkeyxx/endpoint.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/shard_map.hpp>
 
@@ -82,7 +83,7 @@ struct target_access {
     return target{target::where::some_nodes, 0, std::move(nodes)};
 }
 /// The primary that serves a slot. The call fails with `invalid_argument` unless slot < slot_count.
-[[nodiscard]] inline target on_slot(std::uint16_t slot) {
+[[nodiscard]] inline target on_slot(exact<std::uint16_t> slot) {
     return target{target::where::slot, slot};
 }
 /// The primary, even for a command that config::reads would send to a replica: it sees the latest writes.

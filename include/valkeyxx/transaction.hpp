@@ -17,7 +17,9 @@
 #include <vector>
 
 #include <valkeyxx/command.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/pipeline.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -57,7 +59,7 @@ class transaction {
 
     /// A limit for the time from the call to the result, instead of `config::command_timeout`; see command::within().
     /// clear() does not change it.
-    void within(std::chrono::milliseconds limit) noexcept { options_.set_within(limit); }
+    void within(time_span limit) noexcept { options_.set_within(limit); }
     /// The client may repeat the transaction if its reply is lost: a second run does no harm. clear() does not change
     /// this. If the transaction or one of its commands also has exactly_once(), the call fails with `invalid_argument`.
     void repeatable() noexcept { options_.set_repeatable(); }
@@ -66,7 +68,7 @@ class transaction {
     void exactly_once() noexcept { options_.set_once(true); }
     /// The transaction succeeds only when so many replicas have its writes; see command::confirmed_by(). clear() does
     /// not change this.
-    void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
+    void confirmed_by(exact<int> replicas) noexcept { options_.set_replicas(replicas); }
     /// With true, the transaction runs on an exclusive connection; see command::apart(). clear() does not change this.
     void apart(bool own_connection = true) noexcept { options_.set_apart(own_connection); }
 

@@ -25,6 +25,9 @@ ASIO_FACE = re.compile(r"asio(\.hpp$|/)|patterns/(asio\.hpp$|detail/asio_)")
 SYSTEM_FOLDER = re.compile(r"src/io/system/|(components/.*|cli/system)/(linux|posix)/")
 SYSTEM_HEADER = re.compile(r"(?!boost/|openssl/|google/protobuf/|zstd|\w+intrin\.h|cpuid\.h).*\.h$|csignal$")
 # Besides those of the project and of the language. They name compilers, processors and libraries.
+TYPED_COMMANDS = re.compile(r"commands/|modules/|sentinel_commands")
+PLAIN_PARAMETER = re.compile(r"(?:[ (]|optional<)(?<!const )(?:std::)?(u?int\d+_t|int|double|chrono::\w*seconds)>? "
+                             r"\w+( = [^,;)]+)?[,)]")
 PORTABLE_MACRO = re.compile(
     r"VALKEYXX_\w+|__cpp_\w+|BOOST_VERSION|OPENTELEMETRY_\w+|OPENSSL_VERSION_\w+|NDEBUG|defined|__GNUC__|__clang__"
     r"|_MSC_VER|__x86_64__|__SANITIZE_\w+|__has_feature|\w+_sanitizer"
@@ -91,6 +94,8 @@ def wrong_in_module(modules, module, line):
 
 def wrong_in_public(modules, name, line):
     """Why this line of the public header `name` is wrong, or None."""
+    if TYPED_COMMANDS.match(name) and (plain := PLAIN_PARAMETER.search(line.partition("//")[0])):
+        return f"a caller's value would silently convert to {plain[1]}: take an exact<T> or a time_span"
     if not (include := INCLUDE.match(line)):
         return None
     header = include[2]

@@ -61,6 +61,13 @@ class CheckLayers(unittest.TestCase):
         self.assert_wrong("include/valkeyxx/a.hpp", "int a = limits::max();", "max may be a macro")
         self.assert_right("include/valkeyxx/a.hpp", "int a = (limits::max)() + zpopmax(1);  // max()")
 
+    def test_commands_take_no_plain_numbers_or_durations(self):
+        header = "include/valkeyxx/commands/a.hpp"
+        self.assert_wrong(header, "command<bool> a(std::int64_t count);", "int64_t")
+        self.assert_wrong(header, "command<bool> a(std::optional<double> b = {}, bool c);", "double")
+        self.assert_wrong(header, "command<bool> a(std::chrono::seconds time);", "time_span")
+        self.assert_right(header, "command<double> a(exact<std::int64_t> count, time_span time);\nint size = 0;")
+
     def test_upward_includes_are_wrong(self):
         self.assert_wrong("src/resp/a.cpp", '\n#include "client/engine/a.hpp"\n', "resp may not see client/engine", line=2)
         self.assert_wrong("src/resp/a.hpp", "# include <command/a.hpp>\n", "resp may not see command")

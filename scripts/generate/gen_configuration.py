@@ -127,8 +127,11 @@ def values_text(values: list[Declaration]) -> str:
 
 
 def default_text(name, kind, default):
-    if kind.startswith("std::chrono::milliseconds"):
-        return duration_text(int(default.strip("{}").replace("'", "")))
+    if kind == "time_span":
+        units = {"milliseconds": 1, "seconds": 1000, "minutes": 60_000, "hours": 3_600_000}
+        match = re.fullmatch(r"std::chrono::(\w+)\{(\d+)\}", default)
+        if match or default == "{}":
+            return duration_text(units[match[1]] * int(match[2]) if match else 0)
     if name == "seeds":
         return "to be given"
     if default == "{}":

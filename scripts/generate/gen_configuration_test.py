@@ -47,7 +47,7 @@ class GenConfiguration(unittest.TestCase):
     def test_options_have_defaults_in_words(self):
         members = """
             /// A. URL: a
-            std::chrono::milliseconds a{5000};
+            time_span a = std::chrono::seconds{5};
             /// B,
             /// in two lines. URL: b=yes|no
             bool b = true;
@@ -55,7 +55,7 @@ class GenConfiguration(unittest.TestCase):
             /// D.
             std::function<endpoint(const endpoint&)> d = {};
             /// E. URL: valkey://e
-            std::chrono::milliseconds e{350};
+            time_span e = std::chrono::milliseconds{350};
         """
         self.assertEqual(rows(members, url='    option{"a", x},\n    option{"b", y},\n'), [
             "| `a` | `a` | 5 s | A. |",

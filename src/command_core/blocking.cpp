@@ -1,9 +1,10 @@
 #include "command_core/blocking.hpp"
 
+#include <charconv>
 #include <cmath>
+#include <limits>
 
 #include "command_core/keys.hpp"
-#include "resp/number.hpp"
 
 namespace valkeyxx {
 namespace {
@@ -12,11 +13,26 @@ using milliseconds = std::chrono::milliseconds;
 
 constexpr double longest_ms = 1e12;  // about 30 years; longer times count as unlimited
 
+// Reads all that the servers' strtold() reads, which itself depends on the locale. Only the sign is missing.
+std::optional<double> size_of(std::string_view text) noexcept {
+    const bool is_hex = text.starts_with("0x") || text.starts_with("0X");
+    if (is_hex) text.remove_prefix(2);
+    double size = 0;
+    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), size,
+                                                is_hex ? std::chars_format::hex : std::chars_format::general);
+    if (failure == std::errc::invalid_argument || end != text.data() + text.size() || !(size >= 0)) return std::nullopt;
+    if (failure == std::errc{}) return size;
+    const bool is_tiny = text.contains('-') || text.starts_with('0') || text.starts_with('.');
+    return is_tiny ? std::numeric_limits<double>::min() : longest_ms + 1;
+}
+
 std::optional<milliseconds> from_number(std::string_view text, double in_ms) noexcept {
-    const auto number = resp::parse_real(text);
-    if (!number || !(*number >= 0)) return std::nullopt;
-    if (*number == 0 || *number * in_ms > longest_ms) return milliseconds::max();
-    return milliseconds{static_cast<milliseconds::rep>(std::ceil(*number * in_ms))};
+    const bool is_negative = text.starts_with('-');
+    const auto size = size_of(text.substr(is_negative || text.starts_with('+') ? 1 : 0));
+    if (!size) return std::nullopt;
+    if (is_negative && *size != 0) return shortest_block;
+    if (*size == 0 || *size * in_ms > longest_ms) return milliseconds::max();
+    return milliseconds{static_cast<milliseconds::rep>(std::ceil(*size * in_ms))};
 }
 
 }  // namespace

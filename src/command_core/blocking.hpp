@@ -14,6 +14,9 @@
 
 namespace valkeyxx {
 
+/// What a negative time to block counts as. Servers round some such times to 0, which means for ever.
+inline constexpr std::chrono::milliseconds shortest_block{1};
+
 /// How long the command may block. nullopt: it does not block (XREAD without BLOCK, or a command that never blocks), or
 /// the server will refuse its arguments. `max()`: without limit, or unknown (a module's command). `words[0]` is the
 /// command's name.

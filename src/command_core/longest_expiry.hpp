@@ -1,4 +1,4 @@
-// What the library sends to a server if a caller wants a key to live for milliseconds::max().
+// The longest duration that the library sends to a server, as when a caller wants a key to live for ever.
 #pragma once
 
 #include <chrono>

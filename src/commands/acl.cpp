@@ -51,7 +51,7 @@ command<acl_verdict> acl_dryrun(std::string_view user, const strings& words) {
     return args.as<acl_verdict>(command_id::acl_dryrun, keys_of::none);
 }
 
-command<std::string> acl_genpass(std::int64_t bits) {
+command<std::string> acl_genpass(exact<std::int64_t> bits) {
     return arguments{bits}.as<std::string>(command_id::acl_genpass, keys_of::none);
 }
 
@@ -71,7 +71,7 @@ command<void> acl_save() {
     return arguments{}.as<void>(command_id::acl_save, keys_of::none);
 }
 
-command<std::vector<acl_log_entry>> acl_log(std::int64_t count) {
+command<std::vector<acl_log_entry>> acl_log(upper_limit<> count) {
     return arguments{count}.as<std::vector<acl_log_entry>>(command_id::acl_log, keys_of::none);
 }
 

@@ -1,7 +1,7 @@
 // Builds the arguments of a command: texts, numbers and options, in the order of the request.
 //
 //   arguments args{key};
-//   args << "PX" << expiry.count();
+//   args << "PX" << milliseconds_of(expiry);
 //   return args.as<bool>(command_id::set, encoded_command::keys::first);
 #pragma once
 
@@ -21,7 +21,10 @@
 #include <valkeyxx/argument.hpp>
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/unix_time.hpp>
+
+#include "commands/durations.hpp"
 
 namespace valkeyxx::detail {
 
@@ -64,6 +67,10 @@ class arguments {
     }
     /// In a form that the server reads: "inf" and "-inf", and no exponent that it does not support.
     arguments& operator<<(double n) { return write(n); }
+    template <class Number>
+    arguments& operator<<(exact<Number> n) {
+        return write(Number{n});
+    }
     arguments& operator<<(std::span<const std::string_view> texts) {
         for (std::string_view text : texts) *this << text;
         return *this;

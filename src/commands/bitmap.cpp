@@ -71,15 +71,15 @@ struct spelled_place {
 
 }  // namespace
 
-command<bool> getbit(std::string_view key, std::int64_t offset) {
+command<bool> getbit(std::string_view key, exact<std::int64_t> offset) {
     return arguments{key, offset}.as<bool>(command_id::getbit, where::first);
 }
 
-command<bool> setbit(std::string_view key, std::int64_t offset, bool bit) {
+command<bool> setbit(std::string_view key, exact<std::int64_t> offset, bool bit) {
     return arguments{key, offset, digit(bit)}.as<bool>(command_id::setbit, where::first);
 }
 
-command<bool> setbit_at(std::string_view key, std::int64_t offset, bool bit) {
+command<bool> setbit_at(std::string_view key, exact<std::int64_t> offset, bool bit) {
     return setbit(key, offset, bit);
 }
 

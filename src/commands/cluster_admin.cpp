@@ -46,7 +46,7 @@ command<void> set_slot(std::uint16_t slot, std::string_view what, std::string_vi
                        cluster_setslot_options options) {
     arguments args{slot, what};
     if (!node_id.empty()) args << node_id;
-    if (options.timeout) args << "TIMEOUT" << options.timeout->count();
+    if (options.timeout) args << "TIMEOUT" << detail::milliseconds_to_block(*options.timeout);
     return args.as<void>(command_id::cluster_setslot, keys_of::by_table);
 }
 
@@ -92,15 +92,16 @@ command<std::uint16_t> cluster_keyslot(std::string_view key) {
     return arguments{key}.as<std::uint16_t>(command_id::cluster_keyslot, keys_of::none);
 }
 
-command<std::int64_t> cluster_countkeysinslot(std::uint16_t slot) {
+command<std::int64_t> cluster_countkeysinslot(exact<std::uint16_t> slot) {
     return arguments{slot}.as<std::int64_t>(command_id::cluster_countkeysinslot, keys_of::by_table);
 }
 
-command<std::vector<std::string>> cluster_getkeysinslot(std::uint16_t slot, std::int64_t count) {
+command<std::vector<std::string>> cluster_getkeysinslot(exact<std::uint16_t> slot, upper_limit<> count) {
     return arguments{slot, count}.as<std::vector<std::string>>(command_id::cluster_getkeysinslot, keys_of::by_table);
 }
 
-command<std::vector<cluster_slot_statistics>> cluster_slot_stats(std::uint16_t first, std::uint16_t last) {
+command<std::vector<cluster_slot_statistics>> cluster_slot_stats(exact<std::uint16_t> first,
+                                                                 exact<std::uint16_t> last) {
     return arguments{"SLOTSRANGE", first, last}.as<std::vector<cluster_slot_statistics>>(command_id::cluster_slot_stats,
                                                                                          keys_of::none);
 }
@@ -133,21 +134,22 @@ command<void> cluster_flushslots() {
     return arguments{}.as<void>(command_id::cluster_flushslots, keys_of::by_table);
 }
 
-command<void> cluster_setslot_migrating(std::uint16_t slot, std::string_view to_node_id,
+command<void> cluster_setslot_migrating(exact<std::uint16_t> slot, std::string_view to_node_id,
                                         cluster_setslot_options options) {
     return set_slot(slot, "MIGRATING", to_node_id, options);
 }
 
-command<void> cluster_setslot_importing(std::uint16_t slot, std::string_view from_node_id,
+command<void> cluster_setslot_importing(exact<std::uint16_t> slot, std::string_view from_node_id,
                                         cluster_setslot_options options) {
     return set_slot(slot, "IMPORTING", from_node_id, options);
 }
 
-command<void> cluster_setslot_stable(std::uint16_t slot, cluster_setslot_options options) {
+command<void> cluster_setslot_stable(exact<std::uint16_t> slot, cluster_setslot_options options) {
     return set_slot(slot, "STABLE", {}, options);
 }
 
-command<void> cluster_setslot_node(std::uint16_t slot, std::string_view node_id, cluster_setslot_options options) {
+command<void> cluster_setslot_node(exact<std::uint16_t> slot, std::string_view node_id,
+                                   cluster_setslot_options options) {
     return set_slot(slot, "NODE", node_id, options);
 }
 
@@ -173,13 +175,13 @@ command<std::vector<cluster_slot_migration>> cluster_getslotmigrations() {
     return ask<std::vector<cluster_slot_migration>>(command_id::cluster_getslotmigrations);
 }
 
-command<void> cluster_flushslot(std::uint16_t slot, flush_mode mode) {
+command<void> cluster_flushslot(exact<std::uint16_t> slot, flush_mode mode) {
     arguments args{slot};
     detail::add_flush_mode(args, mode);
     return args.as<void>(command_id::cluster_flushslot, keys_of::by_table);
 }
 
-command<void> cluster_meet(std::string_view ip, std::uint16_t port, cluster_meet_options options) {
+command<void> cluster_meet(std::string_view ip, exact<std::uint16_t> port, cluster_meet_options options) {
     arguments args{ip, port};
     if (options.bus_port) args << *options.bus_port;
     return args.as<void>(command_id::cluster_meet, keys_of::none);
@@ -212,7 +214,7 @@ command<std::string> cluster_bumpepoch() {
     return ask<std::string>(command_id::cluster_bumpepoch);
 }
 
-command<void> cluster_set_config_epoch(std::int64_t epoch) {
+command<void> cluster_set_config_epoch(exact<std::int64_t> epoch) {
     return arguments{epoch}.as<void>(command_id::cluster_set_config_epoch, keys_of::none);
 }
 

@@ -87,8 +87,8 @@ void add_filter(arguments& args, bool negated, const client_filter& filter) {
 
 void add_which(arguments& args, const client_filter& which) {
     add_filter(args, false, which);
-    if (which.older_than) args << "MAXAGE" << which.older_than->count();
-    if (which.idle) args << "IDLE" << which.idle->count();
+    if (which.older_than) args << "MAXAGE" << detail::seconds_of(*which.older_than);
+    if (which.idle) args << "IDLE" << detail::seconds_of(*which.idle);
 }
 
 void add_exceptions(arguments& args, const client_filter& except, const char* refusal) {
@@ -135,8 +135,8 @@ command<std::int64_t> client_kill(client_filter which, client_kill_options optio
     return args.as<std::int64_t>(command_id::client_kill, keys_of::none);
 }
 
-command<void> client_pause(std::chrono::milliseconds how_long, client_pause_of what) {
-    return arguments{how_long.count(), what == client_pause_of::all ? "ALL" : "WRITE"}.as<void>(
+command<void> client_pause(time_span how_long, client_pause_of what) {
+    return arguments{detail::milliseconds_of(how_long), what == client_pause_of::all ? "ALL" : "WRITE"}.as<void>(
         command_id::client_pause, keys_of::none);
 }
 
@@ -144,7 +144,7 @@ command<void> client_unpause() {
     return arguments{}.as<void>(command_id::client_unpause, keys_of::none);
 }
 
-command<bool> client_unblock(std::int64_t id, client_unblock_as how) {
+command<bool> client_unblock(exact<std::int64_t> id, client_unblock_as how) {
     return arguments{id, how == client_unblock_as::error ? "ERROR" : "TIMEOUT"}.as<bool>(command_id::client_unblock,
                                                                                          keys_of::none);
 }

@@ -1,6 +1,9 @@
 // The commands of the group "generic" that take more than strings.
 #include <valkeyxx/commands/generic.hpp>
 
+#include <algorithm>
+#include <limits>
+
 #include "commands/arguments.hpp"
 #include "commands/expire_condition.hpp"
 
@@ -23,7 +26,10 @@ command<bool> expire_at(command_id id, std::string_view key, std::int64_t when, 
 arguments sort_words(std::string_view key, std::span<const std::string_view> get, const sort_options& options) {
     arguments args{key};
     if (!options.by.empty()) args << "BY" << options.by;
-    if (options.offset != 0 || options.count) args << "LIMIT" << options.offset << options.count.value_or(-1);
+    // Older servers add the count to the offset, which can overflow.
+    const bool is_limited = options.count && *options.count < std::numeric_limits<std::int64_t>::max() / 2;
+    if (options.offset != 0 || is_limited)
+        args << "LIMIT" << options.offset << (is_limited ? std::int64_t{*options.count} : -1);
     for (std::string_view pattern : get) args << "GET" << pattern;
     args.when(options.order == sort_order::descending, "DESC");
     args.when(options.alphabetically, "ALPHA");
@@ -32,8 +38,8 @@ arguments sort_words(std::string_view key, std::span<const std::string_view> get
 
 }  // namespace
 
-command<bool> expire(std::string_view key, std::chrono::milliseconds lifetime, expire_if condition) {
-    return expire_at(command_id::pexpire, key, lifetime.count(), condition);
+command<bool> expire(std::string_view key, time_span lifetime, expire_if condition) {
+    return expire_at(command_id::pexpire, key, detail::milliseconds_of(lifetime), condition);
 }
 
 command<bool> expireat(std::string_view key, unix_time at, expire_if condition) {
@@ -47,7 +53,7 @@ command<bool> copy(std::string_view source, std::string_view destination, copy_o
     return args.as<bool>(command_id::copy, where::by_table);
 }
 
-command<bool> move(std::string_view key, std::int64_t database) {
+command<bool> move(std::string_view key, exact<std::int64_t> database) {
     return arguments{key, database}.as<bool>(command_id::move, where::first);
 }
 
@@ -55,7 +61,7 @@ command<std::optional<std::string>> randomkey() {
     return arguments{}.as<std::optional<std::string>>(command_id::randomkey, where::none);
 }
 
-command<scan_step<std::string>> scan(std::uint64_t cursor, scan_options options) {
+command<scan_step<std::string>> scan(exact<std::uint64_t> cursor, scan_options options) {
     constexpr scan_options as_the_server{};
     arguments args{cursor};
     if (options.match != as_the_server.match) args << "MATCH" << options.match;
@@ -79,22 +85,23 @@ command<void> restore(std::string_view key, std::string_view dumped, restore_opt
     if (options.expire_at && options.expiry) refuse("RESTORE: both expiry and expire_at are given");
     // The server would take 0 for "no expiry".
     if (options.expiry && options.expiry->count() == 0) refuse("RESTORE: the expiry is 0");
-    std::int64_t end = options.expiry ? options.expiry->count() : 0;
+    std::int64_t end = options.expiry ? detail::milliseconds_of(*options.expiry) : 0;
     if (options.expire_at) end = detail::end_of_life(*options.expire_at);
     arguments args{key, end, dumped};
     args.when(options.replace, "REPLACE");
     args.when(options.expire_at.has_value(), "ABSTTL");
-    if (options.idle_time) args << "IDLETIME" << options.idle_time->count();
+    if (options.idle_time) args << "IDLETIME" << detail::seconds_of(*options.idle_time);
     if (options.frequency) args << "FREQ" << *options.frequency;
     return args.as<void>(command_id::restore, where::first);
 }
 
-command<migrated> migrate(std::string_view host, std::uint16_t port, const strings& keys,
-                          std::chrono::milliseconds timeout, migrate_options options) {
+command<migrated> migrate(std::string_view host, exact<std::uint16_t> port, const strings& keys, time_span timeout,
+                          migrate_options options) {
     if (keys.empty()) refuse("MIGRATE: there are no keys");
     if (options.password.empty() && !options.username.empty()) refuse("MIGRATE: a username without a password");
-    // The server takes 0 for its default of one second.
-    arguments args{host, port, "", options.database, timeout.count()};
+    // The server takes 0 for its default of one second, and passes the time to the system as an int.
+    const auto limit = std::min<std::int64_t>(detail::milliseconds_to_block(timeout), std::numeric_limits<int>::max());
+    arguments args{host, port, "", options.database, limit};
     args.when(options.keep, "COPY");
     args.when(options.replace, "REPLACE");
     if (!options.username.empty()) {
@@ -137,12 +144,13 @@ command<optional_texts> sort_ro_get(std::string_view key, const strings& pattern
     return sort_words(key, patterns.view(), options).as<optional_texts>(command_id::sort_ro, where::first);
 }
 
-command<std::int64_t> wait(std::int64_t replicas, std::chrono::milliseconds timeout) {
-    return arguments{replicas, timeout.count()}.as<std::int64_t>(command_id::wait, where::none);
+command<std::int64_t> wait(exact<std::int64_t> replicas, time_span timeout) {
+    return arguments{replicas, detail::milliseconds_to_block(timeout)}.as<std::int64_t>(command_id::wait, where::none);
 }
 
-command<waitaof_counts> waitaof(std::int64_t local, std::int64_t replicas, std::chrono::milliseconds timeout) {
-    return arguments{local, replicas, timeout.count()}.as<waitaof_counts>(command_id::waitaof, where::none);
+command<waitaof_counts> waitaof(exact<std::int64_t> local, exact<std::int64_t> replicas, time_span timeout) {
+    return arguments{local, replicas, detail::milliseconds_to_block(timeout)}.as<waitaof_counts>(command_id::waitaof,
+                                                                                                 where::none);
 }
 
 }  // namespace valkeyxx::commands

@@ -165,34 +165,34 @@ command<std::int64_t> geosearchstore_distances(std::string_view destination, std
     return args.as<std::int64_t>(command_id::geosearchstore, where::by_table);
 }
 
-command<texts> georadius(std::string_view key, geo_point center, double radius, geo_unit unit,
+command<texts> georadius(std::string_view key, geo_point center, exact<double> radius, geo_unit unit,
                          geosearch_options options) {
     return around_point(key, center, radius, unit, options).as<texts>(command_id::georadius, where::first);
 }
 
-command<texts> georadius_ro(std::string_view key, geo_point center, double radius, geo_unit unit,
+command<texts> georadius_ro(std::string_view key, geo_point center, exact<double> radius, geo_unit unit,
                             geosearch_options options) {
     return around_point(key, center, radius, unit, options).as<texts>(command_id::georadius_ro, where::first);
 }
 
-command<std::int64_t> georadius_store(std::string_view key, geo_point center, double radius, geo_unit unit,
+command<std::int64_t> georadius_store(std::string_view key, geo_point center, exact<double> radius, geo_unit unit,
                                       std::string_view destination, geosearch_options options) {
     arguments args = around_point(key, center, radius, unit, options);
     args << "STORE" << destination;
     return args.as<std::int64_t>(command_id::georadius, where::by_table);
 }
 
-command<texts> georadiusbymember(std::string_view key, std::string_view center, double radius, geo_unit unit,
+command<texts> georadiusbymember(std::string_view key, std::string_view center, exact<double> radius, geo_unit unit,
                                  geosearch_options options) {
     return around_member(key, center, radius, unit, options).as<texts>(command_id::georadiusbymember, where::first);
 }
 
-command<texts> georadiusbymember_ro(std::string_view key, std::string_view center, double radius, geo_unit unit,
+command<texts> georadiusbymember_ro(std::string_view key, std::string_view center, exact<double> radius, geo_unit unit,
                                     geosearch_options options) {
     return around_member(key, center, radius, unit, options).as<texts>(command_id::georadiusbymember_ro, where::first);
 }
 
-command<std::int64_t> georadiusbymember_store(std::string_view key, std::string_view center, double radius,
+command<std::int64_t> georadiusbymember_store(std::string_view key, std::string_view center, exact<double> radius,
                                               geo_unit unit, std::string_view destination, geosearch_options options) {
     arguments args = around_member(key, center, radius, unit, options);
     args << "STORE" << destination;

@@ -24,8 +24,8 @@ command<R> with_fields(command_id id, arguments args, const strings& fields) {
     return args.as<R>(id, keys_of::first);
 }
 
-command<std::vector<hexpired>> expire(command_id id, std::string_view key, std::int64_t when, const strings& fields,
-                                      expire_if condition) {
+command<std::vector<hexpired>> expire(command_id id, std::string_view key, exact<std::int64_t> when,
+                                      const strings& fields, expire_if condition) {
     arguments args{key, when};
     detail::add_condition(args, condition);
     add_fields(args, fields);
@@ -34,9 +34,9 @@ command<std::vector<hexpired>> expire(command_id id, std::string_view key, std::
 
 }  // namespace
 
-command<std::vector<hexpired>> hexpire(std::string_view key, milliseconds lifetime, const strings& fields,
+command<std::vector<hexpired>> hexpire(std::string_view key, time_span lifetime, const strings& fields,
                                        expire_if condition) {
-    return expire(command_id::hpexpire, key, lifetime.count(), fields, condition);
+    return expire(command_id::hpexpire, key, detail::milliseconds_of(lifetime), fields, condition);
 }
 
 command<std::vector<hexpired>> hexpireat(std::string_view key, unix_time at, const strings& fields,
@@ -67,8 +67,9 @@ command<std::vector<end_of_life<std::chrono::sys_time<milliseconds>>>> hpexpiret
                                                                                       arguments{key}, fields);
 }
 
-command<optional_texts> hgetex(std::string_view key, milliseconds expiry, const strings& fields) {
-    return with_fields<optional_texts>(command_id::hgetex, arguments{key, "PX", expiry.count()}, fields);
+command<optional_texts> hgetex(std::string_view key, time_span expiry, const strings& fields) {
+    return with_fields<optional_texts>(command_id::hgetex, arguments{key, "PX", detail::milliseconds_of(expiry)},
+                                       fields);
 }
 
 command<optional_texts> hgetex(std::string_view key, unix_time expire_at, const strings& fields) {

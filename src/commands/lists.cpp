@@ -2,7 +2,6 @@
 #include <valkeyxx/commands/lists.hpp>
 
 #include "commands/arguments.hpp"
-#include "commands/seconds.hpp"
 
 namespace valkeyxx {
 
@@ -24,9 +23,8 @@ namespace valkeyxx::commands {
 namespace {
 
 using detail::arguments;
-using detail::seconds;
+using detail::seconds_to_block;
 using keys_of = encoded_command::keys;
-using std::chrono::milliseconds;
 using optional_text = std::optional<std::string>;
 using texts = std::vector<std::string>;
 using optional_found = std::optional<popped_element>;
@@ -67,15 +65,15 @@ command<std::int64_t> rpushx(std::string_view key, const strings& elements) {
     return push(command_id::rpushx, key, elements);
 }
 
-command<std::optional<texts>> lpop(std::string_view key, std::int64_t count) {
+command<std::optional<texts>> lpop(std::string_view key, upper_limit<> count) {
     return pop(command_id::lpop, key, count);
 }
 
-command<std::optional<texts>> rpop(std::string_view key, std::int64_t count) {
+command<std::optional<texts>> rpop(std::string_view key, upper_limit<> count) {
     return pop(command_id::rpop, key, count);
 }
 
-command<optional_popped> lmpop(const strings& keys, list_end from, std::int64_t count) {
+command<optional_popped> lmpop(const strings& keys, list_end from, upper_limit<> count) {
     arguments args;
     add_many(args, keys, from, count);
     return args.as<optional_popped>(command_id::lmpop, keys_of::by_table);
@@ -85,11 +83,11 @@ command<optional_text> lmove(std::string_view source, std::string_view destinati
     return arguments{source, destination, word(from), word(to)}.as<optional_text>(command_id::lmove, keys_of::by_table);
 }
 
-command<optional_text> lindex(std::string_view key, std::int64_t index) {
+command<optional_text> lindex(std::string_view key, exact<std::int64_t> index) {
     return arguments{key, index}.as<optional_text>(command_id::lindex, keys_of::first);
 }
 
-command<texts> lrange(std::string_view key, std::int64_t first, std::int64_t last) {
+command<texts> lrange(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<texts>(command_id::lrange, keys_of::first);
 }
 
@@ -109,7 +107,7 @@ command<std::optional<std::int64_t>> lpos(std::string_view key, const argument& 
 }
 
 command<std::vector<std::int64_t>> lpos(std::string_view key, std::string_view element,
-                                        std::optional<std::int64_t> count, lpos_options options) {
+                                        std::optional<upper_limit<>> count, lpos_options options) {
     arguments args = lpos_arguments(key, element, options);
     args << "COUNT" << count.value_or(0);
     return args.as<std::vector<std::int64_t>>(command_id::lpos, keys_of::first);
@@ -120,41 +118,41 @@ command<std::int64_t> linsert(std::string_view key, insert_at place, const argum
         command_id::linsert, keys_of::first);
 }
 
-command<std::int64_t> lrem(std::string_view key, std::int64_t count, std::string_view element) {
+command<std::int64_t> lrem(std::string_view key, upper_limit<> count, std::string_view element) {
     return arguments{key, count, element}.as<std::int64_t>(command_id::lrem, keys_of::first);
 }
 
-command<void> lset(std::string_view key, std::int64_t index, const argument& element) {
+command<void> lset(std::string_view key, exact<std::int64_t> index, const argument& element) {
     return arguments{key, index, element}.as<void>(command_id::lset, keys_of::first);
 }
 
-command<void> ltrim(std::string_view key, std::int64_t first, std::int64_t last) {
+command<void> ltrim(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<void>(command_id::ltrim, keys_of::first);
 }
 
-command<optional_found> blpop(const strings& keys, milliseconds timeout) {
-    return arguments{keys.view(), seconds(timeout)}.as<optional_found>(command_id::blpop, keys_of::by_table);
+command<optional_found> blpop(const strings& keys, time_span timeout) {
+    return arguments{keys.view(), seconds_to_block(timeout)}.as<optional_found>(command_id::blpop, keys_of::by_table);
 }
 
-command<optional_found> brpop(const strings& keys, milliseconds timeout) {
-    return arguments{keys.view(), seconds(timeout)}.as<optional_found>(command_id::brpop, keys_of::by_table);
+command<optional_found> brpop(const strings& keys, time_span timeout) {
+    return arguments{keys.view(), seconds_to_block(timeout)}.as<optional_found>(command_id::brpop, keys_of::by_table);
 }
 
-command<optional_popped> blmpop(const strings& keys, list_end from, milliseconds timeout, std::int64_t count) {
-    arguments args{seconds(timeout)};
+command<optional_popped> blmpop(const strings& keys, list_end from, time_span timeout, upper_limit<> count) {
+    arguments args{seconds_to_block(timeout)};
     add_many(args, keys, from, count);
     return args.as<optional_popped>(command_id::blmpop, keys_of::by_table);
 }
 
 command<optional_text> blmove(std::string_view source, std::string_view destination, list_end from, list_end to,
-                              milliseconds timeout) {
-    return arguments{source, destination, word(from), word(to), seconds(timeout)}.as<optional_text>(command_id::blmove,
-                                                                                                    keys_of::by_table);
+                              time_span timeout) {
+    return arguments{source, destination, word(from), word(to), seconds_to_block(timeout)}.as<optional_text>(
+        command_id::blmove, keys_of::by_table);
 }
 
-command<optional_text> brpoplpush(std::string_view source, std::string_view destination, milliseconds timeout) {
-    return arguments{source, destination, seconds(timeout)}.as<optional_text>(command_id::brpoplpush,
-                                                                              keys_of::by_table);
+command<optional_text> brpoplpush(std::string_view source, std::string_view destination, time_span timeout) {
+    return arguments{source, destination, seconds_to_block(timeout)}.as<optional_text>(command_id::brpoplpush,
+                                                                                       keys_of::by_table);
 }
 
 }  // namespace valkeyxx::commands

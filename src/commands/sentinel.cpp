@@ -68,7 +68,7 @@ command<void> sentinel_failover_coordinated(std::string_view service) {
     return sentinel_command<void>(again::no, {"FAILOVER", service, "COORDINATED"});
 }
 
-command<void> sentinel_monitor(std::string_view service, const endpoint& primary, std::int64_t quorum) {
+command<void> sentinel_monitor(std::string_view service, const endpoint& primary, exact<std::int64_t> quorum) {
     return sentinel_command<void>(
         again::no, {"MONITOR", service, primary.host, std::to_string(primary.port), std::to_string(quorum)});
 }

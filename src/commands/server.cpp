@@ -46,7 +46,7 @@ command<void> flushdb(flush_mode mode) {
     return detail::flush_arguments(mode).as<void>(command_id::flushdb, keys_of::none);
 }
 
-command<void> swapdb(std::int64_t one, std::int64_t other) {
+command<void> swapdb(exact<std::int64_t> one, exact<std::int64_t> other) {
     return arguments{one, other}.as<void>(command_id::swapdb, keys_of::none);
 }
 
@@ -103,7 +103,7 @@ command<std::string> bgrewriteaof() {
     return arguments{}.as<std::string>(command_id::bgrewriteaof, keys_of::none);
 }
 
-command<void> replicaof(std::string_view host, std::uint16_t port) {
+command<void> replicaof(std::string_view host, exact<std::uint16_t> port) {
     return arguments{host, port}.as<void>(command_id::replicaof, keys_of::none);
 }
 
@@ -111,7 +111,7 @@ command<void> replicaof_no_one() {
     return arguments{"NO", "ONE"}.as<void>(command_id::replicaof, keys_of::none);
 }
 
-command<void> slaveof(std::string_view host, std::uint16_t port) {
+command<void> slaveof(std::string_view host, exact<std::uint16_t> port) {
     return arguments{host, port}.as<void>(command_id::slaveof, keys_of::none);
 }
 
@@ -119,7 +119,7 @@ command<void> slaveof_no_one() {
     return arguments{"NO", "ONE"}.as<void>(command_id::slaveof, keys_of::none);
 }
 
-command<std::vector<slowlog_entry>> slowlog_get(std::optional<std::int64_t> count) {
+command<std::vector<slowlog_entry>> slowlog_get(std::optional<upper_limit<>> count) {
     return arguments{count.value_or(-1)}.as<std::vector<slowlog_entry>>(command_id::slowlog_get, keys_of::none);
 }
 
@@ -131,7 +131,7 @@ command<void> slowlog_reset() {
     return arguments{}.as<void>(command_id::slowlog_reset, keys_of::none);
 }
 
-command<std::vector<commandlog_entry>> commandlog_get(commandlog which, std::optional<std::int64_t> count) {
+command<std::vector<commandlog_entry>> commandlog_get(commandlog which, std::optional<upper_limit<>> count) {
     return arguments{count.value_or(-1), name_of(which)}.as<std::vector<commandlog_entry>>(command_id::commandlog_get,
                                                                                            keys_of::none);
 }

@@ -15,7 +15,7 @@ inline void add_condition(arguments& args, commands::set_if condition) {
 /// For options with `expiry`, `keep_ttl` and `expire_at`.
 template <class Options>
 void add_expiry(arguments& args, const Options& options) {
-    if (options.expiry) args << "PX" << options.expiry->count();
+    if (options.expiry) args << "PX" << milliseconds_of(*options.expiry);
     if (options.expire_at) args << "PXAT" << end_of_life(*options.expire_at);
     args.when(options.keep_ttl, "KEEPTTL");
 }

@@ -38,11 +38,11 @@ command<std::vector<bool>> smismember(std::string_view key, const strings& membe
     return arguments{key, members.view()}.as<std::vector<bool>>(command_id::smismember, keys_of::first);
 }
 
-command<texts> spop(std::string_view key, std::int64_t count) {
+command<texts> spop(std::string_view key, upper_limit<> count) {
     return arguments{key, count}.as<texts>(command_id::spop, keys_of::first);
 }
 
-command<texts> srandmember(std::string_view key, std::int64_t count) {
+command<texts> srandmember(std::string_view key, upper_limit<> count) {
     return arguments{key, count}.as<texts>(command_id::srandmember, keys_of::first);
 }
 
@@ -70,13 +70,13 @@ command<std::int64_t> sunionstore(std::string_view destination, const strings& k
     return store(command_id::sunionstore, destination, keys);
 }
 
-command<std::int64_t> sintercard(const strings& keys, std::optional<std::int64_t> limit) {
+command<std::int64_t> sintercard(const strings& keys, std::optional<upper_limit<>> limit) {
     arguments args{keys.size(), keys.view()};
     if (limit) args << "LIMIT" << *limit;
     return args.as<std::int64_t>(command_id::sintercard, keys_of::by_table);
 }
 
-command<scan_step<std::string>> sscan(std::string_view key, std::uint64_t cursor, element_scan_options options) {
+command<scan_step<std::string>> sscan(std::string_view key, exact<std::uint64_t> cursor, element_scan_options options) {
     return detail::scan_arguments(key, cursor, options).as<scan_step<std::string>>(command_id::sscan, keys_of::first);
 }
 

@@ -119,7 +119,7 @@ command<std::int64_t> zremrangebylex(std::string_view key, lex_range range) {
     return in_range(command_id::zremrangebylex, key, range);
 }
 
-command<texts> zrange(std::string_view key, std::int64_t first, std::int64_t last, sort_order order) {
+command<texts> zrange(std::string_view key, exact<std::int64_t> first, upper_limit<> last, sort_order order) {
     return by_index<texts>(command_id::zrange, arguments{key}, first, last, order);
 }
 
@@ -131,7 +131,7 @@ command<texts> zrange(std::string_view key, lex_range range, zrange_options opti
     return by_range<texts>(command_id::zrange, arguments{key}, range, options);
 }
 
-command<member_scores> zrange_with_scores(std::string_view key, std::int64_t first, std::int64_t last,
+command<member_scores> zrange_with_scores(std::string_view key, exact<std::int64_t> first, upper_limit<> last,
                                           sort_order order) {
     return by_index<member_scores>(command_id::zrange, arguments{key}, first, last, order);
 }
@@ -140,8 +140,8 @@ command<member_scores> zrange_with_scores(std::string_view key, score_range rang
     return by_range<member_scores>(command_id::zrange, arguments{key}, range, options);
 }
 
-command<std::int64_t> zrangestore(std::string_view destination, std::string_view source, std::int64_t first,
-                                  std::int64_t last, sort_order order) {
+command<std::int64_t> zrangestore(std::string_view destination, std::string_view source, exact<std::int64_t> first,
+                                  upper_limit<> last, sort_order order) {
     return by_index<std::int64_t>(command_id::zrangestore, arguments{destination, source}, first, last, order);
 }
 
@@ -155,11 +155,11 @@ command<std::int64_t> zrangestore(std::string_view destination, std::string_view
     return by_range<std::int64_t>(command_id::zrangestore, arguments{destination, source}, range, options);
 }
 
-command<texts> zrevrange(std::string_view key, std::int64_t first, std::int64_t last) {
+command<texts> zrevrange(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<texts>(command_id::zrevrange, keys_of::first);
 }
 
-command<member_scores> zrevrange_with_scores(std::string_view key, std::int64_t first, std::int64_t last) {
+command<member_scores> zrevrange_with_scores(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last, "WITHSCORES"}.as<member_scores>(command_id::zrevrange, keys_of::first);
 }
 

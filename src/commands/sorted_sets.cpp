@@ -3,7 +3,6 @@
 
 #include "commands/arguments.hpp"
 #include "commands/scan_arguments.hpp"
-#include "commands/seconds.hpp"
 #include "commands/with_scores.hpp"
 
 namespace valkeyxx {
@@ -41,9 +40,8 @@ namespace valkeyxx::commands {
 namespace {
 
 using detail::arguments;
-using detail::seconds;
+using detail::seconds_to_block;
 using keys_of = encoded_command::keys;
-using std::chrono::milliseconds;
 using texts = std::vector<std::string>;
 using optional_popped_members = std::optional<popped_members>;
 using optional_ranked = std::optional<ranked_score>;
@@ -74,8 +72,8 @@ command<optional_popped_members> pop_many(command_id id, arguments args, const s
     return args.as<optional_popped_members>(id, keys_of::by_table);
 }
 
-command<std::optional<popped_member>> wait_for(command_id id, const strings& keys, milliseconds timeout) {
-    return arguments{keys.view(), seconds(timeout)}.as<std::optional<popped_member>>(id, keys_of::by_table);
+command<std::optional<popped_member>> wait_for(command_id id, const strings& keys, time_span timeout) {
+    return arguments{keys.view(), seconds_to_block(timeout)}.as<std::optional<popped_member>>(id, keys_of::by_table);
 }
 
 // For the ...STORE forms, `args` already has the destination.
@@ -103,20 +101,20 @@ command<std::int64_t> zadd(std::string_view key, const scored_members& members, 
     return args.as<std::int64_t>(command_id::zadd, keys_of::first);
 }
 
-command<std::int64_t> zadd(std::string_view key, double score, std::string_view member, zadd_options options) {
+command<std::int64_t> zadd(std::string_view key, exact<double> score, std::string_view member, zadd_options options) {
     arguments args = zadd_arguments(key, options);
     args << score << member;
     return args.as<std::int64_t>(command_id::zadd, keys_of::first);
 }
 
-command<std::optional<double>> zadd_incr(std::string_view key, double summand, std::string_view member,
+command<std::optional<double>> zadd_incr(std::string_view key, exact<double> summand, std::string_view member,
                                          zadd_if condition) {
     arguments args = zadd_arguments(key, {.condition = condition});
     args << "INCR" << summand << member;
     return args.as<std::optional<double>>(command_id::zadd, keys_of::first);
 }
 
-command<double> zincrby(std::string_view key, double summand, std::string_view member) {
+command<double> zincrby(std::string_view key, exact<double> summand, std::string_view member) {
     return arguments{key, summand, member}.as<double>(command_id::zincrby, keys_of::first);
 }
 
@@ -124,32 +122,32 @@ command<std::int64_t> zrem(std::string_view key, const strings& members) {
     return arguments{key, members.view()}.as<std::int64_t>(command_id::zrem, keys_of::first);
 }
 
-command<std::int64_t> zremrangebyrank(std::string_view key, std::int64_t first, std::int64_t last) {
+command<std::int64_t> zremrangebyrank(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<std::int64_t>(command_id::zremrangebyrank, keys_of::first);
 }
 
-command<member_scores> zpopmin(std::string_view key, std::int64_t count) {
+command<member_scores> zpopmin(std::string_view key, upper_limit<> count) {
     return pop_members(command_id::zpopmin, key, count);
 }
 
-command<member_scores> zpopmax(std::string_view key, std::int64_t count) {
+command<member_scores> zpopmax(std::string_view key, upper_limit<> count) {
     return pop_members(command_id::zpopmax, key, count);
 }
 
-command<optional_popped_members> zmpop(const strings& keys, score_end from, std::int64_t count) {
+command<optional_popped_members> zmpop(const strings& keys, score_end from, upper_limit<> count) {
     return pop_many(command_id::zmpop, arguments{}, keys, from, count);
 }
 
-command<std::optional<popped_member>> bzpopmin(const strings& keys, milliseconds timeout) {
+command<std::optional<popped_member>> bzpopmin(const strings& keys, time_span timeout) {
     return wait_for(command_id::bzpopmin, keys, timeout);
 }
 
-command<std::optional<popped_member>> bzpopmax(const strings& keys, milliseconds timeout) {
+command<std::optional<popped_member>> bzpopmax(const strings& keys, time_span timeout) {
     return wait_for(command_id::bzpopmax, keys, timeout);
 }
 
-command<optional_popped_members> bzmpop(const strings& keys, score_end from, milliseconds timeout, std::int64_t count) {
-    return pop_many(command_id::bzmpop, arguments{seconds(timeout)}, keys, from, count);
+command<optional_popped_members> bzmpop(const strings& keys, score_end from, time_span timeout, upper_limit<> count) {
+    return pop_many(command_id::bzmpop, arguments{seconds_to_block(timeout)}, keys, from, count);
 }
 
 // --- single members, and counting ------------------------------------------------------------------------------------
@@ -166,21 +164,21 @@ command<optional_ranked> zrevrank_with_score(std::string_view key, const argumen
     return arguments{key, member, "WITHSCORE"}.as<optional_ranked>(command_id::zrevrank, keys_of::first);
 }
 
-command<texts> zrandmember(std::string_view key, std::int64_t count) {
+command<texts> zrandmember(std::string_view key, upper_limit<> count) {
     return arguments{key, count}.as<texts>(command_id::zrandmember, keys_of::first);
 }
 
-command<member_scores> zrandmember_with_scores(std::string_view key, std::int64_t count) {
+command<member_scores> zrandmember_with_scores(std::string_view key, upper_limit<> count) {
     return arguments{key, count, "WITHSCORES"}.as<member_scores>(command_id::zrandmember, keys_of::first);
 }
 
-command<scan_step<std::pair<std::string, double>>> zscan(std::string_view key, std::uint64_t cursor,
+command<scan_step<std::pair<std::string, double>>> zscan(std::string_view key, exact<std::uint64_t> cursor,
                                                          element_scan_options options) {
     return detail::scan_arguments(key, cursor, options)
         .as<scan_step<std::pair<std::string, double>>>(command_id::zscan, keys_of::first);
 }
 
-command<scan_step<std::string>> zscan_members(std::string_view key, std::uint64_t cursor,
+command<scan_step<std::string>> zscan_members(std::string_view key, exact<std::uint64_t> cursor,
                                               element_scan_options options) {
     arguments args = detail::scan_arguments(key, cursor, options);
     args << "NOSCORES";
@@ -225,7 +223,7 @@ command<std::int64_t> zdiffstore(std::string_view destination, const strings& ke
     return combine<std::int64_t>(command_id::zdiffstore, arguments{destination}, keys);
 }
 
-command<std::int64_t> zintercard(const strings& keys, std::optional<std::int64_t> limit) {
+command<std::int64_t> zintercard(const strings& keys, std::optional<upper_limit<>> limit) {
     arguments args{keys.size(), keys.view()};
     if (limit) args << "LIMIT" << *limit;
     return args.as<std::int64_t>(command_id::zintercard, keys_of::by_table);

@@ -53,28 +53,27 @@ void add_streams(arguments& args, std::span<const std::string_view> keys_and_ids
 template <class Options>
 void add_reading(arguments& args, const Options& options) {
     if (options.count) args << "COUNT" << *options.count;
-    if (options.block) args << "BLOCK" << options.block->count();
+    if (options.block && options.block->count() >= 0) args << "BLOCK" << detail::milliseconds_of(*options.block);
 }
 
-arguments claim(std::string_view key, std::string_view group, std::string_view consumer,
-                std::chrono::milliseconds min_idle, const strings& ids, const xclaim_options& options) {
+arguments claim(std::string_view key, std::string_view group, std::string_view consumer, time_span min_idle,
+                const strings& ids, const xclaim_options& options) {
     if (options.idle && options.delivered_at) refuse("XCLAIM: both idle and delivered_at are given");
-    arguments args{key, group, consumer, min_idle.count()};
+    arguments args{key, group, consumer, detail::milliseconds_of(min_idle)};
     args << ids.view();
-    if (options.idle) args << "IDLE" << options.idle->count();
-    // The server would take a time before 1970 for the current time.
-    if (options.delivered_at) {
-        args << "TIME" << std::max<std::int64_t>(0, options.delivered_at->time_since_epoch().count());
-    }
+    // The server would take a time before 1970 for the current time, also if it follows from the idle time.
+    constexpr std::chrono::milliseconds longest_idle = std::chrono::years{50};
+    if (options.idle) args << "IDLE" << std::min(detail::milliseconds_of(*options.idle), longest_idle.count());
+    if (options.delivered_at) args << "TIME" << std::max<std::int64_t>(0, options.delivered_at->milliseconds());
     if (options.deliveries) args << "RETRYCOUNT" << *options.deliveries;
     args.when(options.force, "FORCE");
     if (!options.last_id.empty()) args << "LASTID" << options.last_id;
     return args;
 }
 
-arguments autoclaim(std::string_view key, std::string_view group, std::string_view consumer,
-                    std::chrono::milliseconds min_idle, std::string_view start, xautoclaim_options options) {
-    return arguments{key, group, consumer, min_idle.count(), start, "COUNT", options.count};
+arguments autoclaim(std::string_view key, std::string_view group, std::string_view consumer, time_span min_idle,
+                    std::string_view start, xautoclaim_options options) {
+    return arguments{key, group, consumer, detail::milliseconds_of(min_idle), start, "COUNT", options.count};
 }
 
 }  // namespace
@@ -145,30 +144,26 @@ command<std::int64_t> xack(std::string_view key, std::string_view group, const s
 }
 
 command<std::vector<stream_entry>> xclaim(std::string_view key, std::string_view group, std::string_view consumer,
-                                          std::chrono::milliseconds min_idle, const strings& ids,
-                                          xclaim_options options) {
+                                          time_span min_idle, const strings& ids, xclaim_options options) {
     return claim(key, group, consumer, min_idle, ids, options)
         .as<std::vector<stream_entry>>(command_id::xclaim, keys_of::first);
 }
 
 command<std::vector<std::string>> xclaim_justid(std::string_view key, std::string_view group, std::string_view consumer,
-                                                std::chrono::milliseconds min_idle, const strings& ids,
-                                                xclaim_options options) {
+                                                time_span min_idle, const strings& ids, xclaim_options options) {
     arguments args = claim(key, group, consumer, min_idle, ids, options);
     args << "JUSTID";
     return args.as<std::vector<std::string>>(command_id::xclaim, keys_of::first);
 }
 
 command<claimed_entries> xautoclaim(std::string_view key, std::string_view group, std::string_view consumer,
-                                    std::chrono::milliseconds min_idle, std::string_view start,
-                                    xautoclaim_options options) {
+                                    time_span min_idle, std::string_view start, xautoclaim_options options) {
     return autoclaim(key, group, consumer, min_idle, start, options)
         .as<claimed_entries>(command_id::xautoclaim, keys_of::first);
 }
 
 command<claimed_ids> xautoclaim_justid(std::string_view key, std::string_view group, std::string_view consumer,
-                                       std::chrono::milliseconds min_idle, std::string_view start,
-                                       xautoclaim_options options) {
+                                       time_span min_idle, std::string_view start, xautoclaim_options options) {
     arguments args = autoclaim(key, group, consumer, min_idle, start, options);
     args << "JUSTID";
     return args.as<claimed_ids>(command_id::xautoclaim, keys_of::first);
@@ -179,9 +174,9 @@ command<pending_summary> xpending(std::string_view key, std::string_view group) 
 }
 
 command<std::vector<pending_entry>> xpending(std::string_view key, std::string_view group, std::string_view from,
-                                             std::string_view to, std::int64_t count, xpending_options options) {
+                                             std::string_view to, upper_limit<> count, xpending_options options) {
     arguments args{key, group};
-    if (options.min_idle.count() != 0) args << "IDLE" << options.min_idle.count();
+    if (options.min_idle.count() != 0) args << "IDLE" << detail::milliseconds_of(options.min_idle);
     args << from << to << count;
     if (!options.consumer.empty()) args << options.consumer;
     return args.as<std::vector<pending_entry>>(command_id::xpending, keys_of::first);

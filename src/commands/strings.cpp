@@ -33,8 +33,8 @@ command<optional_string> set_get(std::string_view key, const argument& value, se
     return args.as<optional_string>(command_id::set, where::first);
 }
 
-command<optional_string> getex(std::string_view key, std::chrono::milliseconds expiry) {
-    return arguments{key, "PX", expiry.count()}.as<optional_string>(command_id::getex, where::first);
+command<optional_string> getex(std::string_view key, time_span expiry) {
+    return arguments{key, "PX", detail::milliseconds_of(expiry)}.as<optional_string>(command_id::getex, where::first);
 }
 
 command<optional_string> getex(std::string_view key, unix_time expire_at) {
@@ -45,23 +45,23 @@ command<optional_string> getex_persist(std::string_view key) {
     return arguments{key, "PERSIST"}.as<optional_string>(command_id::getex, where::first);
 }
 
-command<std::string> getrange(std::string_view key, std::int64_t first, std::int64_t last) {
+command<std::string> getrange(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<std::string>(command_id::getrange, where::first);
 }
 
-command<std::int64_t> setrange(std::string_view key, std::int64_t offset, std::string_view text) {
+command<std::int64_t> setrange(std::string_view key, exact<std::int64_t> offset, std::string_view text) {
     return arguments{key, offset, text}.as<std::int64_t>(command_id::setrange, where::first);
 }
 
-command<std::int64_t> incrby(std::string_view key, std::int64_t summand) {
+command<std::int64_t> incrby(std::string_view key, exact<std::int64_t> summand) {
     return arguments{key, summand}.as<std::int64_t>(command_id::incrby, where::first);
 }
 
-command<double> incrbyfloat(std::string_view key, double summand) {
+command<double> incrbyfloat(std::string_view key, exact<double> summand) {
     return arguments{key, summand}.as<double>(command_id::incrbyfloat, where::first);
 }
 
-command<std::int64_t> decrby(std::string_view key, std::int64_t less) {
+command<std::int64_t> decrby(std::string_view key, exact<std::int64_t> less) {
     return arguments{key, less}.as<std::int64_t>(command_id::decrby, where::first);
 }
 
@@ -83,15 +83,15 @@ command<lcs_matches> lcs_idx(std::string_view first, std::string_view second, lc
     return args.as<lcs_matches>(command_id::lcs, where::by_table);
 }
 
-command<void> setex(std::string_view key, std::chrono::seconds expiry, const argument& value) {
-    return arguments{key, expiry.count(), value}.as<void>(command_id::setex, where::first);
+command<void> setex(std::string_view key, time_span expiry, const argument& value) {
+    return arguments{key, detail::seconds_of(expiry), value}.as<void>(command_id::setex, where::first);
 }
 
-command<void> psetex(std::string_view key, std::chrono::milliseconds expiry, const argument& value) {
-    return arguments{key, expiry.count(), value}.as<void>(command_id::psetex, where::first);
+command<void> psetex(std::string_view key, time_span expiry, const argument& value) {
+    return arguments{key, detail::milliseconds_of(expiry), value}.as<void>(command_id::psetex, where::first);
 }
 
-command<std::string> substr(std::string_view key, std::int64_t first, std::int64_t last) {
+command<std::string> substr(std::string_view key, exact<std::int64_t> first, upper_limit<> last) {
     return arguments{key, first, last}.as<std::string>(command_id::substr, where::first);
 }
 

@@ -110,12 +110,12 @@ void check_tls(const tls_options& tls, const std::string& member) {
     }
 }
 
-// A longer duration could overflow when it is added to a time.
+// Stands for "for ever". A longer duration could overflow when it is added to a time.
 constexpr std::chrono::hours longest_duration{24 * 365};
 
-void check_duration(const std::string& name, std::chrono::milliseconds value, std::chrono::milliseconds least) {
+void limit_duration(const std::string& name, time_span& value, std::chrono::milliseconds least) {
     if (value < least) refuse("config::" + name + " is less than " + std::to_string(least.count()) + " ms");
-    if (value > longest_duration) refuse("config::" + name + " is more than a year");
+    value = std::min<time_span>(value, longest_duration);
 }
 
 }  // namespace
@@ -143,11 +143,11 @@ config checked(config settings, layout servers) {
     if (!std::all_of(settings.framework.begin(), settings.framework.end(), printable)) {
         refuse("config::framework has a character that is not printable ASCII, or a blank");
     }
-    check_duration("connect_timeout", settings.connect_timeout, 1ms);
-    check_duration("command_timeout", settings.command_timeout, 1ms);
-    check_duration("refresh_interval", settings.refresh_interval, 0ms);
-    check_duration("retry_delay", settings.retry_delay, 1ms);
-    check_duration("max_retry_delay", settings.max_retry_delay, 1ms);
+    limit_duration("connect_timeout", settings.connect_timeout, 1ms);
+    limit_duration("command_timeout", settings.command_timeout, 1ms);
+    limit_duration("refresh_interval", settings.refresh_interval, 0ms);
+    limit_duration("retry_delay", settings.retry_delay, 1ms);
+    limit_duration("max_retry_delay", settings.max_retry_delay, 1ms);
     if (settings.max_retry_delay < settings.retry_delay) refuse("config::max_retry_delay is less than retry_delay");
     if (!settings.auto_refresh && settings.refresh_every != 0ms) {
         refuse("config::refresh_every has no effect without auto_refresh");
@@ -155,15 +155,15 @@ config checked(config settings, layout servers) {
     if (!settings.auto_refresh && servers == layout::service) {
         refuse("config::auto_refresh is off: without asking sentinels, a client cannot follow their service");
     }
-    check_duration("sentinel_connect_timeout", settings.sentinel_connect_timeout, 0ms);
-    check_duration("sentinel_command_timeout", settings.sentinel_command_timeout, 0ms);
-    check_duration("refresh_every", settings.refresh_every, 0ms);
-    check_duration("suspect_after", settings.suspect_after, 1ms);
-    check_duration("ping_interval", settings.ping_interval, 0ms);
-    check_duration("max_staleness", settings.max_staleness, 0ms);
-    check_duration("blocking_check_interval", settings.blocking_check_interval, 0ms);
-    check_duration("exclusive_idle_timeout", settings.exclusive_idle_timeout, 0ms);
-    check_duration("subscription_timeout", settings.subscription_timeout, 2ms);
+    limit_duration("sentinel_connect_timeout", settings.sentinel_connect_timeout, 0ms);
+    limit_duration("sentinel_command_timeout", settings.sentinel_command_timeout, 0ms);
+    limit_duration("refresh_every", settings.refresh_every, 0ms);
+    limit_duration("suspect_after", settings.suspect_after, 1ms);
+    limit_duration("ping_interval", settings.ping_interval, 0ms);
+    limit_duration("max_staleness", settings.max_staleness, 0ms);
+    limit_duration("blocking_check_interval", settings.blocking_check_interval, 0ms);
+    limit_duration("exclusive_idle_timeout", settings.exclusive_idle_timeout, 0ms);
+    limit_duration("subscription_timeout", settings.subscription_timeout, 2ms);
     // Limits of the kernel: TCP_KEEPIDLE is at most 32767 s.
     if (settings.tcp_keepalive < 0ms) refuse("config::tcp_keepalive is negative");
     if (settings.tcp_keepalive > 32767s) refuse("config::tcp_keepalive is more than 32767 s");
@@ -193,8 +193,8 @@ config checked(config settings, layout servers) {
     }
     if (settings.max_exclusive_connections == 0) refuse("config::max_exclusive_connections is 0");
     if (settings.cache.longest_ttl < 1ms) refuse("cache_options::longest_ttl is less than 1 ms");
-    check_duration("cache.max_silence", settings.cache.max_silence, 2ms);
-    check_duration("cache.check_interval", settings.cache.check_interval, 0ms);
+    limit_duration("cache.max_silence", settings.cache.max_silence, 2ms);
+    limit_duration("cache.check_interval", settings.cache.check_interval, 0ms);
     settings.cache.enabled = settings.cache.enabled || settings.cache.shared;
     return settings;
 }

@@ -120,7 +120,7 @@ auto client_cache::begin(const question& q, time_point now) -> ticket {
     e.by = q.by;
     e.id = ++last_ticket_;
     e.asked = now;
-    e.until = now + std::min(q.ttl, limits_.longest_ttl);
+    e.until = now + std::min<time_span>(q.ttl, limits_.longest_ttl);
     e.replies_due = q.keys.size();
     e.keys = std::vector<link>(q.keys.size());  // its elements do not move
     peer& by = peers_[e.by];

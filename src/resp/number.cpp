@@ -2,6 +2,7 @@
 #include "resp/number.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -23,6 +24,15 @@ bool has_only_digits(std::string_view text) noexcept {
 
 std::string_view without_sign(std::string_view text) noexcept {
     return text.substr(text.starts_with('-') || text.starts_with('+') ? 1 : 0);
+}
+
+// Without the sign, the point, and the zeros at both ends.
+std::string significant_digits(std::string_view number) {
+    const auto first = number.find_first_of("123456789");
+    if (first == std::string_view::npos) return {};
+    std::string digits{number.substr(first, number.find_last_of("123456789") + 1 - first)};
+    std::erase(digits, '.');
+    return digits;
 }
 
 template <class T>
@@ -86,6 +96,33 @@ std::optional<double> parse_real(std::string_view text) noexcept {
         return std::nullopt;
     }
     return negative ? -number : number;
+}
+
+std::string as_whole_number(std::string_view text) {
+    if (!is_decimal(text)) return {};
+    const auto exponent = std::min(text.find_first_of("eE"), text.size());
+    const std::string_view fixed = text.substr(0, exponent);
+    const auto point = std::min(fixed.find('.'), fixed.size());
+    if (exponent == text.size()) {
+        const bool is_whole =
+            point == fixed.size() || fixed.find_first_not_of('0', point + 1) == std::string_view::npos;
+        return is_whole && is_integer(fixed.substr(0, point)) ? std::string{fixed.substr(0, point)} : std::string{};
+    }
+    const auto number = parse_real(text);
+    if (!number || std::trunc(*number) != *number) return {};
+    std::array<char, std::numeric_limits<double>::max_exponent10 + 3> all{};
+    std::string whole{all.data(),
+                      std::to_chars(all.data(), all.data() + all.size(), *number, std::chars_format::fixed).ptr};
+    return significant_digits(whole) == significant_digits(fixed) ? whole : std::string{};
+}
+
+bool loses_digits(std::string_view text, double number) {
+    const double size = std::abs(number);
+    if (size < 0x1p53 || size > 0x1p64) return false;
+    const auto given = parse_unsigned(without_sign(text));
+    if (!given || (size < 0x1p64 && *given == static_cast<std::uint64_t>(size))) return false;
+    // Servers write such a score with the digits that tell it from its neighbours, and fill up with zeros.
+    return size < 0x1p62 || significant_digits(text).size() > std::numeric_limits<double>::max_digits10;
 }
 
 char* put_long_decimal(char* out, std::uint64_t n) noexcept {

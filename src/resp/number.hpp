@@ -23,6 +23,14 @@ std::optional<std::uint64_t> parse_unsigned(std::string_view text) noexcept;
 /// case, each with an optional sign. nullopt if it is anything else or out of the range of a double.
 std::optional<double> parse_real(std::string_view text) noexcept;
 
+/// The sign and digits of a whole number, however it is written: "100000" for "100000.0" and "1e+05". Empty for
+/// anything else, and for a number with an exponent that no double has exactly, since that was probably rounded.
+std::string as_whole_number(std::string_view text);
+
+/// Whether `text` is an integer of up to 64 bits that has become another number as a double.
+/// @param number  from parse_real()
+bool loses_digits(std::string_view text, double number);
+
 /// Bytes that suffice for `put_integer` and `put_decimal`.
 inline constexpr std::size_t max_integer_size = 20;
 /// Bytes that suffice for `put_real`.

@@ -24,13 +24,6 @@ error unexpected(std::string_view wanted, const reply_view& got, bool out_of_ran
     return error{{.code = errc::unexpected_reply, .text = std::move(text), .executed = executed::yes}};
 }
 
-// Other languages store 1 as "1.0". An exponent is not read, since a number that has one is often rounded.
-std::string_view without_zero_fraction(std::string_view number) noexcept {
-    if (!number.ends_with('0')) return number;
-    const std::size_t last = number.find_last_not_of('0');
-    return last != std::string_view::npos && number[last] == '.' ? number.substr(0, last) : number;
-}
-
 }  // namespace
 
 std::string_view to_string(value_kind kind) noexcept {
@@ -70,22 +63,28 @@ reply_view::reply_view() noexcept : reply_view{"", &null_node} {}
 result<std::int64_t> reply_view::as_integer() const {
     if (kind() == value_kind::integer || is_string()) {
         if (const auto n = resp::parse_integer(text())) return *n;
-        if (const auto n = resp::parse_integer(without_zero_fraction(text()))) return *n;
+        if (const auto n = resp::parse_integer(resp::as_whole_number(text()))) return *n;
     }
-    return unexpected("an integer", *this, resp::is_integer(without_zero_fraction(text())));
+    return unexpected("an integer", *this, !resp::as_whole_number(text()).empty());
 }
 
 result<std::uint64_t> reply_view::as_unsigned() const {
     if (kind() == value_kind::integer || is_string()) {
-        if (const auto n = resp::parse_unsigned(without_zero_fraction(text()))) return *n;
+        if (const auto n = resp::parse_unsigned(resp::as_whole_number(text()))) return *n;
     }
     return unexpected("an integer that is not negative", *this,
-                      !text().starts_with('-') && resp::is_integer(without_zero_fraction(text())));
+                      !text().starts_with('-') && !resp::as_whole_number(text()).empty());
 }
 
 result<double> reply_view::as_real() const {
     if (kind() == value_kind::real || kind() == value_kind::integer || is_string()) {
-        if (const auto number = resp::parse_real(text())) return *number;
+        if (const auto number = resp::parse_real(text())) {
+            if (kind() == value_kind::real || !resp::loses_digits(text(), *number)) return *number;
+            return error{
+                {.code = errc::unexpected_reply,
+                 .text = "expected a real number, got an integer that would lose digits: read it as an integer",
+                 .executed = executed::yes}};
+        }
     }
     return unexpected("a real number", *this, resp::is_decimal(text()));
 }

@@ -79,7 +79,7 @@ node_tally& node_tallies::of(const endpoint& node) {
     return *last_tally_;
 }
 
-void node_tallies::forget(std::chrono::steady_clock::time_point now, std::chrono::seconds after) {
+void node_tallies::forget(std::chrono::steady_clock::time_point now, std::chrono::milliseconds after) {
     last_ = nullptr;
     for (auto at = nodes_.begin(); at != nodes_.end();) {
         node_tally& tally = at->second;

@@ -69,7 +69,7 @@ class node_tallies {
     /// For the nodes above the limit.
     node_tally& of_others() noexcept { return other_; }
     /// Adds nodes to those that are gone if they have no connection and were not in use for `after`.
-    void forget(std::chrono::steady_clock::time_point now, std::chrono::seconds after);
+    void forget(std::chrono::steady_clock::time_point now, std::chrono::milliseconds after);
     /// Calls `use` with the name and the counters of each.
     template <class Use>
     void each(Use use) const {

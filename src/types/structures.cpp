@@ -18,7 +18,7 @@ std::string lifetime_text(const hash_options& options) {
         throw exception{
             error{errc::invalid_argument, "hash_options::lifetime is not positive: leave it out to keep the key"}};
     }
-    return std::to_string(std::min(*options.lifetime, longest_expiry).count());
+    return std::to_string(std::min<time_span>(*options.lifetime, longest_expiry).count());
 }
 
 encoded_command call_hash_script(std::string_view key, const detail::hash_changes& changes, const hash_options& options,

@@ -21,6 +21,7 @@
 #include <valkeyxx/lock.hpp>
 #include <valkeyxx/patterns/asio.hpp>
 #include <valkeyxx/patterns/detail/lock_operations.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -31,7 +32,7 @@ class async_lock : public detail::lock_operations {
   public:
     async_lock(async_client& c, std::string name, lock_options options = {})
         : lock_operations{c, std::move(name), options} {}
-    template <std::convertible_to<std::chrono::milliseconds> Duration>
+    template <std::convertible_to<time_span> Duration>
     async_lock(async_client& c, std::string name, const Duration& lease)
         : async_lock{c, std::move(name), lock_options{.lease = lease}} {}
 
@@ -42,7 +43,7 @@ class async_lock : public detail::lock_operations {
         return detail::start_pattern<bool>(loop(), acquiring(std::nullopt), std::forward<Handler>(handler));
     }
     template <class Handler>
-    auto acquire(std::chrono::milliseconds patience, Handler&& handler) {
+    auto acquire(time_span patience, Handler&& handler) {
         return detail::start_pattern<bool>(loop(), acquiring(patience), std::forward<Handler>(handler));
     }
     template <class Handler>
@@ -50,11 +51,11 @@ class async_lock : public detail::lock_operations {
         return detail::start_pattern<void, false>(loop(), releasing(), std::forward<Handler>(handler));
     }
     template <class Handler>
-    auto extend(std::chrono::milliseconds lease, Handler&& handler) {
+    auto extend(time_span lease, Handler&& handler) {
         return detail::start_pattern<void, false>(loop(), extending(lease), std::forward<Handler>(handler));
     }
     template <class Handler>
-    auto prolong(std::chrono::milliseconds more, Handler&& handler) {
+    auto prolong(time_span more, Handler&& handler) {
         return detail::start_pattern<void, false>(loop(), prolonging(more), std::forward<Handler>(handler));
     }
     template <class Handler>
@@ -68,14 +69,14 @@ class async_lock : public detail::lock_operations {
 
     /// The same for coroutines.
     [[nodiscard]] boost::asio::awaitable<bool> try_acquire() { return try_acquire(boost::asio::use_awaitable); }
-    [[nodiscard]] boost::asio::awaitable<bool> acquire(std::chrono::milliseconds patience) {
+    [[nodiscard]] boost::asio::awaitable<bool> acquire(time_span patience) {
         return acquire(patience, boost::asio::use_awaitable);
     }
     [[nodiscard]] boost::asio::awaitable<result<void>> release() { return release(boost::asio::use_awaitable); }
-    [[nodiscard]] boost::asio::awaitable<result<void>> extend(std::chrono::milliseconds lease) {
+    [[nodiscard]] boost::asio::awaitable<result<void>> extend(time_span lease) {
         return extend(lease, boost::asio::use_awaitable);
     }
-    [[nodiscard]] boost::asio::awaitable<result<void>> prolong(std::chrono::milliseconds more) {
+    [[nodiscard]] boost::asio::awaitable<result<void>> prolong(time_span more) {
         return prolong(more, boost::asio::use_awaitable);
     }
     [[nodiscard]] boost::asio::awaitable<bool> owned() { return owned(boost::asio::use_awaitable); }

@@ -16,6 +16,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -49,7 +50,7 @@ struct acl_verdict {
 
 /// Returns a random password of this many bits, in hexadecimal.
 /// Source: https://valkey.io/commands/acl-genpass
-[[nodiscard]] command<std::string> acl_genpass(std::int64_t bits = 256);
+[[nodiscard]] command<std::string> acl_genpass(exact<std::int64_t> bits = 256);
 
 /// An additional set of permissions of a user.
 struct acl_selector {
@@ -104,7 +105,7 @@ struct acl_log_entry {
 
 /// Returns the latest denials, the newest first.
 /// Source: https://valkey.io/commands/acl-log
-[[nodiscard]] command<std::vector<acl_log_entry>> acl_log(std::int64_t count = 10);
+[[nodiscard]] command<std::vector<acl_log_entry>> acl_log(upper_limit<> count = 10);
 
 /// Clears the log of denials.
 /// Source: https://valkey.io/commands/acl-log

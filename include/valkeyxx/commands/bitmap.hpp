@@ -12,6 +12,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 // <sys/param.h> has a macro with this name.
@@ -23,21 +24,21 @@ namespace valkeyxx::commands {
 /// Returns a bit; false if it is beyond the end or the key does not exist. `offset` is from 0 to 2^32 - 1, unless the
 /// server allows longer strings.
 /// Source: https://valkey.io/commands/getbit
-[[nodiscard]] command<bool> getbit(std::string_view key, std::int64_t offset);
+[[nodiscard]] command<bool> getbit(std::string_view key, exact<std::int64_t> offset);
 
 /// Sets or clears a bit and returns its previous value. Extends the string if necessary.
 /// Source: https://valkey.io/commands/setbit
-[[nodiscard]] command<bool> setbit(std::string_view key, std::int64_t offset, bool bit);
+[[nodiscard]] command<bool> setbit(std::string_view key, exact<std::int64_t> offset, bool bit);
 /// The same, for files in which `<sys/param.h>` has made `setbit` a macro.
-[[nodiscard]] command<bool> setbit_at(std::string_view key, std::int64_t offset, bool bit);
+[[nodiscard]] command<bool> setbit_at(std::string_view key, exact<std::int64_t> offset, bool bit);
 
 /// The unit of a bitmap_range.
 enum class bitmap_unit : std::uint8_t { bytes, bits };
 
 /// A part of a bitmap. Negative positions count from the end: -1 is the last byte or bit.
 struct bitmap_range {
-    std::int64_t first = 0;
-    std::int64_t last = -1;  ///< inclusive
+    exact<std::int64_t> first = 0;
+    upper_limit<> last = -1;  ///< inclusive
     bitmap_unit unit = bitmap_unit::bytes;
 };
 
@@ -76,11 +77,11 @@ struct bitfield_type {
     std::uint8_t bits = 0;
 };
 /// From 1 to 64 bits.
-[[nodiscard]] constexpr bitfield_type signed_bits(std::uint8_t bits) noexcept {
+[[nodiscard]] constexpr bitfield_type signed_bits(exact<std::uint8_t> bits) noexcept {
     return {.is_signed = true, .bits = bits};
 }
 /// From 1 to 63 bits.
-[[nodiscard]] constexpr bitfield_type unsigned_bits(std::uint8_t bits) noexcept {
+[[nodiscard]] constexpr bitfield_type unsigned_bits(exact<std::uint8_t> bits) noexcept {
     return {.is_signed = false, .bits = bits};
 }
 
@@ -90,11 +91,11 @@ struct bitfield_offset {
     bool in_integers = false;
 };
 /// The integer starts at bit n.
-[[nodiscard]] constexpr bitfield_offset at_bit(std::int64_t n) noexcept {
+[[nodiscard]] constexpr bitfield_offset at_bit(exact<std::int64_t> n) noexcept {
     return {.place = n, .in_integers = false};
 }
 /// The integer is element n of an array of this type: it starts at bit n times its size.
-[[nodiscard]] constexpr bitfield_offset at_index(std::int64_t n) noexcept {
+[[nodiscard]] constexpr bitfield_offset at_index(exact<std::int64_t> n) noexcept {
     return {.place = n, .in_integers = true};
 }
 
@@ -124,13 +125,13 @@ class bitfield_operations {
         return *this;
     }
     /// Replaces the integer and returns its previous value.
-    bitfield_operations& set(bitfield_type type, bitfield_offset offset, std::int64_t number,
+    bitfield_operations& set(bitfield_type type, bitfield_offset offset, exact<std::int64_t> number,
                              bitfield_overflow overflow = bitfield_overflow::wrap) & {
         all_.push_back({operation::kind::set, type, offset, number, overflow});
         return *this;
     }
     /// Increments the integer and returns the result.
-    bitfield_operations& increment(bitfield_type type, bitfield_offset offset, std::int64_t summand,
+    bitfield_operations& increment(bitfield_type type, bitfield_offset offset, exact<std::int64_t> summand,
                                    bitfield_overflow overflow = bitfield_overflow::wrap) & {
         all_.push_back({operation::kind::increment, type, offset, summand, overflow});
         return *this;
@@ -138,11 +139,11 @@ class bitfield_operations {
     bitfield_operations&& get(bitfield_type type, bitfield_offset offset) && {
         return std::move(this->get(type, offset));
     }
-    bitfield_operations&& set(bitfield_type type, bitfield_offset offset, std::int64_t number,
+    bitfield_operations&& set(bitfield_type type, bitfield_offset offset, exact<std::int64_t> number,
                               bitfield_overflow overflow = bitfield_overflow::wrap) && {
         return std::move(this->set(type, offset, number, overflow));
     }
-    bitfield_operations&& increment(bitfield_type type, bitfield_offset offset, std::int64_t summand,
+    bitfield_operations&& increment(bitfield_type type, bitfield_offset offset, exact<std::int64_t> summand,
                                     bitfield_overflow overflow = bitfield_overflow::wrap) && {
         return std::move(this->increment(type, offset, summand, overflow));
     }

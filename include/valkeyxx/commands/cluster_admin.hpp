@@ -23,7 +23,9 @@
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/commands/flush_mode.hpp>
 #include <valkeyxx/commands/sort_order.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/shard_map.hpp>
+#include <valkeyxx/time_span.hpp>
 
 // Qt has a macro with this name.
 #pragma push_macro("slots")
@@ -159,11 +161,11 @@ struct cluster_link {
 
 /// Returns the number of keys in a slot, from the primary that serves it.
 /// Source: https://valkey.io/commands/cluster-countkeysinslot
-[[nodiscard]] command<std::int64_t> cluster_countkeysinslot(std::uint16_t slot);
+[[nodiscard]] command<std::int64_t> cluster_countkeysinslot(exact<std::uint16_t> slot);
 
 /// Returns up to `count` keys of a slot, from the primary that serves it.
 /// Source: https://valkey.io/commands/cluster-getkeysinslot
-[[nodiscard]] command<std::vector<std::string>> cluster_getkeysinslot(std::uint16_t slot, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> cluster_getkeysinslot(exact<std::uint16_t> slot, upper_limit<> count);
 
 /// The statistics of a slot.
 struct cluster_slot_statistics {
@@ -173,11 +175,12 @@ struct cluster_slot_statistics {
 
 /// Returns the statistics of the served slots from `first` to `last`, from all primaries.
 /// Source: https://valkey.io/commands/cluster-slot-stats
-[[nodiscard]] command<std::vector<cluster_slot_statistics>> cluster_slot_stats(std::uint16_t first, std::uint16_t last);
+[[nodiscard]] command<std::vector<cluster_slot_statistics>> cluster_slot_stats(exact<std::uint16_t> first,
+                                                                               exact<std::uint16_t> last);
 
 /// Options of CLUSTER SLOT-STATS ORDERBY.
 struct cluster_slot_stats_options {
-    std::optional<std::int64_t> limit = {};  ///< the maximum number of slots from each primary; by default all
+    std::optional<upper_limit<>> limit = {};  ///< the maximum number of slots from each primary; by default all
     sort_order order = sort_order::descending;
 };
 
@@ -210,27 +213,27 @@ struct cluster_slot_stats_options {
 /// Options of CLUSTER SETSLOT.
 struct cluster_setslot_options {
     /// How long the primary waits for its replicas to apply the change; by default 2 s. 0: no limit.
-    std::optional<std::chrono::milliseconds> timeout = {};
+    std::optional<time_span> timeout = {};
 };
 
 /// Marks a slot as migrating to another node, at the primary that serves it.
 /// Source: https://valkey.io/commands/cluster-setslot
-[[nodiscard]] command<void> cluster_setslot_migrating(std::uint16_t slot, std::string_view to_node_id,
+[[nodiscard]] command<void> cluster_setslot_migrating(exact<std::uint16_t> slot, std::string_view to_node_id,
                                                       cluster_setslot_options options = {});
 
 /// Marks a slot as being imported from another node, at the node that is to get it. Needs a target.
 /// Source: https://valkey.io/commands/cluster-setslot
-[[nodiscard]] command<void> cluster_setslot_importing(std::uint16_t slot, std::string_view from_node_id,
+[[nodiscard]] command<void> cluster_setslot_importing(exact<std::uint16_t> slot, std::string_view from_node_id,
                                                       cluster_setslot_options options = {});
 
 /// Ends the migration of a slot without changing its owner, at the primary that serves it. To end the import, name the
 /// other node in the target.
 /// Source: https://valkey.io/commands/cluster-setslot
-[[nodiscard]] command<void> cluster_setslot_stable(std::uint16_t slot, cluster_setslot_options options = {});
+[[nodiscard]] command<void> cluster_setslot_stable(exact<std::uint16_t> slot, cluster_setslot_options options = {});
 
 /// Assigns a slot to the node `node_id` in the view of the node that runs the command, and ends its migration or
 /// import. Needs a target: first the new owner, then the old one. Source: https://valkey.io/commands/cluster-setslot
-[[nodiscard]] command<void> cluster_setslot_node(std::uint16_t slot, std::string_view node_id,
+[[nodiscard]] command<void> cluster_setslot_node(exact<std::uint16_t> slot, std::string_view node_id,
                                                  cluster_setslot_options options = {});
 
 // --- migrating slots -------------------------------------------------------------------------------------------------
@@ -276,18 +279,19 @@ struct cluster_slot_migration {
 
 /// Deletes all keys of a slot, at the primary that serves it. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/cluster-flushslot
-[[nodiscard]] command<void> cluster_flushslot(std::uint16_t slot, flush_mode mode = flush_mode::by_config);
+[[nodiscard]] command<void> cluster_flushslot(exact<std::uint16_t> slot, flush_mode mode = flush_mode::by_config);
 
 // --- nodes -----------------------------------------------------------------------------------------------------------
 
 /// Options of CLUSTER MEET.
 struct cluster_meet_options {
-    std::optional<std::uint16_t> bus_port = {};  ///< by default the port plus 10000
+    std::optional<exact<std::uint16_t>> bus_port = {};  ///< by default the port plus 10000
 };
 
 /// Connects the node to a node of another cluster, which joins the two clusters.
 /// Source: https://valkey.io/commands/cluster-meet
-[[nodiscard]] command<void> cluster_meet(std::string_view ip, std::uint16_t port, cluster_meet_options options = {});
+[[nodiscard]] command<void> cluster_meet(std::string_view ip, exact<std::uint16_t> port,
+                                         cluster_meet_options options = {});
 
 /// Removes another node from the cluster, for at least a minute. Before Redis 7.2, each node needs the command, so it
 /// needs a target. Errors: ERR if the node that runs it does not know that node, is that node, or is its replica.
@@ -329,7 +333,7 @@ enum class cluster_reset_how : std::uint8_t {
 
 /// Sets the config epoch of a node. Errors: ERR if the node knows other nodes or has an epoch already.
 /// Source: https://valkey.io/commands/cluster-set-config-epoch
-[[nodiscard]] command<void> cluster_set_config_epoch(std::int64_t epoch);
+[[nodiscard]] command<void> cluster_set_config_epoch(exact<std::int64_t> epoch);
 
 /// Saves the node's cluster configuration on disk, which it also does after each change.
 /// Source: https://valkey.io/commands/cluster-saveconfig

@@ -14,6 +14,8 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::commands {
 
@@ -109,15 +111,15 @@ struct client_filter {
     /// Any of these IDs. The span must be valid until the command is created. In `except`, it may be empty.
     std::optional<std::span<const std::int64_t>> ids = {};
     std::optional<std::string_view> user = {};
-    std::optional<std::string_view> addr = {};            ///< the address of the peer, "host:port"
-    std::optional<std::string_view> laddr = {};           ///< the address of the server
-    std::optional<std::chrono::seconds> older_than = {};  ///< connected for longer than this
-    std::optional<std::chrono::seconds> idle = {};        ///< idle for at least this long
+    std::optional<std::string_view> addr = {};   ///< the address of the peer, "host:port"
+    std::optional<std::string_view> laddr = {};  ///< the address of the server
+    std::optional<time_span> older_than = {};    ///< connected for longer than this
+    std::optional<time_span> idle = {};          ///< idle for at least this long
     std::optional<std::string_view> name = {};
     std::optional<std::string_view> flags = {};  ///< has all of these flags: https://valkey.io/commands/client-list
     std::optional<std::string_view> lib_name = {};
     std::optional<std::string_view> lib_ver = {};
-    std::optional<std::int64_t> db = {};
+    std::optional<exact<std::int64_t>> db = {};
     std::optional<std::string_view> capa = {};  ///< has all of these capabilities
     std::optional<std::string_view> ip = {};    ///< the IP address of the peer
 };
@@ -153,8 +155,7 @@ enum class client_pause_of : std::uint8_t { all, writes };
 
 /// Makes the node delay the commands of all clients, including this one, for a time.
 /// Source: https://valkey.io/commands/client-pause
-[[nodiscard]] command<void> client_pause(std::chrono::milliseconds how_long,
-                                         client_pause_of what = client_pause_of::all);
+[[nodiscard]] command<void> client_pause(time_span how_long, client_pause_of what = client_pause_of::all);
 
 /// Ends a pause of writes. A pause of all commands delays this command as well.
 /// Source: https://valkey.io/commands/client-unpause
@@ -169,7 +170,7 @@ enum class client_unblock_as : std::uint8_t {
 /// Unblocks a connection that waits in a blocking command; false if the connection with this ID is not blocked on the
 /// node.
 /// Source: https://valkey.io/commands/client-unblock
-[[nodiscard]] command<bool> client_unblock(std::int64_t id, client_unblock_as how = client_unblock_as::timeout);
+[[nodiscard]] command<bool> client_unblock(exact<std::int64_t> id, client_unblock_as how = client_unblock_as::timeout);
 
 }  // namespace valkeyxx::commands
 

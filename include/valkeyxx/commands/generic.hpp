@@ -16,7 +16,9 @@
 #include <valkeyxx/commands/scan_step.hpp>
 #include <valkeyxx/commands/sort_order.hpp>
 #include <valkeyxx/commands/time_to_live.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 #include <valkeyxx/unix_time.hpp>
 
 namespace valkeyxx::commands {
@@ -78,13 +80,12 @@ template <std::convertible_to<std::string_view> Key, std::convertible_to<std::st
 /// Sets the time to live of a key. If it is not positive, the key is deleted. Returns false if the key does not exist
 /// or the condition is not met. Sends PEXPIRE.
 /// Source: https://valkey.io/commands/pexpire
-[[nodiscard]] command<bool> expire(std::string_view key, std::chrono::milliseconds lifetime,
-                                   expire_if condition = expire_if::always);
+[[nodiscard]] command<bool> expire(std::string_view key, time_span lifetime, expire_if condition = expire_if::always);
 template <detail::plain_number Number>
 void expire(std::string_view, Number, expire_if = expire_if::always) = delete;  // write the time with its unit: 10s
 /// The same as expire.
 /// Source: https://valkey.io/commands/pexpire
-[[nodiscard]] inline command<bool> pexpire(std::string_view key, std::chrono::milliseconds lifetime,
+[[nodiscard]] inline command<bool> pexpire(std::string_view key, time_span lifetime,
                                            expire_if condition = expire_if::always) {
     return expire(key, lifetime, condition);
 }
@@ -152,8 +153,9 @@ void expire(std::string_view, Number, expire_if = expire_if::always) = delete;  
 
 /// Options of COPY.
 struct copy_options {
-    bool replace = false;                       ///< replace the destination if it exists
-    std::optional<std::int64_t> database = {};  ///< the database of the destination; clusters of Valkey 8.0 only have 0
+    bool replace = false;  ///< replace the destination if it exists
+    std::optional<exact<std::int64_t>> database =
+        {};  ///< the database of the destination; clusters of Valkey 8.0 only have 0
 };
 
 /// Copies a value and its time to live to another key. Returns false if the source does not exist or the destination
@@ -164,7 +166,7 @@ struct copy_options {
 /// Moves a key to another database of the same server. Returns false if the key does not exist, or exists there
 /// already. Errors: ERR in a cluster with only one database.
 /// Source: https://valkey.io/commands/move
-[[nodiscard]] command<bool> move(std::string_view key, std::int64_t database);
+[[nodiscard]] command<bool> move(std::string_view key, exact<std::int64_t> database);
 
 /// Returns all keys of all shards that match a glob pattern ("user:*"), in no particular order. Each server examines
 /// all of its keys and serves no other clients in the meantime. Use it only for small or idle servers, otherwise scan.
@@ -183,7 +185,7 @@ struct scan_options {
     /// Return only keys that match this glob pattern; "*" matches all.
     std::string_view match = "*";
     /// About how many keys the server examines in one step.
-    std::int64_t count = 10;
+    exact<std::int64_t> count = 10;
     /// Return only keys of this type, as type() names it. Empty: all types.
     std::string_view type = {};
 };
@@ -192,7 +194,7 @@ struct scan_options {
 /// Name the node, since a cursor is only valid there: `cluster.execute(scan(0), on(node))`. To scan a whole cluster,
 /// use scan() of scan.hpp.
 /// Source: https://valkey.io/commands/scan
-[[nodiscard]] command<scan_step<std::string>> scan(std::uint64_t cursor, scan_options options = {});
+[[nodiscard]] command<scan_step<std::string>> scan(exact<std::uint64_t> cursor, scan_options options = {});
 
 /// The result of one CLUSTERSCAN. A complete scan, from cursor "0" to cursor "0", returns each key that existed the
 /// whole time at least once.
@@ -206,11 +208,11 @@ struct clusterscan_options {
     /// Return only keys that match this glob pattern; "*" matches all.
     std::string_view match = "*";
     /// About how many keys the server examines in one step.
-    std::int64_t count = 10;
+    exact<std::int64_t> count = 10;
     /// Return only keys of this type, as type() names it. Empty: all types.
     std::string_view type = {};
     /// Return only keys of this slot; by default of all slots.
-    std::optional<std::uint16_t> slot = {};
+    std::optional<exact<std::uint16_t>> slot = {};
 };
 
 /// One step of a scan of all keys in a cluster. The scan starts with cursor "0" and ends when the returned cursor is
@@ -229,16 +231,16 @@ struct clusterscan_options {
 /// Options of RESTORE.
 struct restore_options {
     /// The time to live, at least 1 ms. By default, the key does not expire.
-    std::optional<std::chrono::milliseconds> expiry = {};
+    std::optional<time_span> expiry = {};
     /// The time at which the key expires, by the server's clock; not together with `expiry`. If that time has passed,
     /// the key is not created.
     std::optional<unix_time> expire_at = {};
     /// Replace the key if it exists.
     bool replace = false;
     /// The idle time of the key, for eviction policies with LRU.
-    std::optional<std::chrono::seconds> idle_time = {};
+    std::optional<time_span> idle_time = {};
     /// The access frequency of the key, from 0 to 255, for eviction policies with LFU.
-    std::optional<std::int64_t> frequency = {};
+    std::optional<exact<std::int64_t>> frequency = {};
 };
 
 /// Creates a key from the result of dump. Errors: BUSYKEY if the key exists and `replace` is not set; ERR if the data
@@ -253,9 +255,9 @@ template <encoded_type Encoded>
 
 /// Options of MIGRATE.
 struct migrate_options {
-    std::int64_t database = 0;  ///< the database at the destination
-    bool keep = false;          ///< do not delete the keys at the source (COPY)
-    bool replace = false;       ///< replace existing keys at the destination
+    exact<std::int64_t> database = 0;  ///< the database at the destination
+    bool keep = false;                 ///< do not delete the keys at the source (COPY)
+    bool replace = false;              ///< replace existing keys at the destination
     std::string_view username = {};
     std::string_view password = {};  ///< the password at the destination; empty: no authentication
 };
@@ -272,11 +274,11 @@ enum class migrated : std::uint8_t {
 /// there are no keys, or a username without a password. Moving a whole slot of a cluster requires further steps: see
 /// https://valkey.io/topics/cluster-spec.
 /// Source: https://valkey.io/commands/migrate
-[[nodiscard]] command<migrated> migrate(std::string_view host, std::uint16_t port, const strings& keys,
-                                        std::chrono::milliseconds timeout, migrate_options options = {});
+[[nodiscard]] command<migrated> migrate(std::string_view host, exact<std::uint16_t> port, const strings& keys,
+                                        time_span timeout, migrate_options options = {});
 template <std::convertible_to<std::string_view> Key>
-[[nodiscard]] command<migrated> migrate(std::string_view host, std::uint16_t port, const Key& key,
-                                        std::chrono::milliseconds timeout, migrate_options options = {}) {
+[[nodiscard]] command<migrated> migrate(std::string_view host, exact<std::uint16_t> port, const Key& key,
+                                        time_span timeout, migrate_options options = {}) {
     return migrate(host, port, std::array{std::string_view{key}}, timeout, options);
 }
 
@@ -316,8 +318,8 @@ struct sort_options {
     /// `object_*->field`. A pattern without `*` disables sorting. Empty: sort by the elements. In a cluster, the
     /// pattern must have the hash tag of the key.
     std::string_view by = {};
-    std::int64_t offset = 0;                 ///< the number of elements to skip
-    std::optional<std::int64_t> count = {};  ///< the maximum number of elements; by default all
+    exact<std::int64_t> offset = 0;           ///< the number of elements to skip
+    std::optional<upper_limit<>> count = {};  ///< the maximum number of elements; by default all
     sort_order order = sort_order::ascending;
     bool alphabetically = false;  ///< compare as text (ALPHA); by default, all elements have to be numbers
 };
@@ -359,7 +361,7 @@ struct sort_options {
 /// Runs only in a `session`, and not as a part of a transaction. Elsewhere it fails with `invalid_argument`: use
 /// command::confirmed_by().
 /// Source: https://valkey.io/commands/wait
-[[nodiscard]] command<std::int64_t> wait(std::int64_t replicas, std::chrono::milliseconds timeout);
+[[nodiscard]] command<std::int64_t> wait(exact<std::int64_t> replicas, time_span timeout);
 
 /// How many servers have written the data to their append-only files.
 struct waitaof_counts {
@@ -371,8 +373,8 @@ struct waitaof_counts {
 /// As wait, but waits until the writes are in the append-only files of the node (if `local` is 1) and of this number of
 /// replicas. Errors: ERR if `local` is 1 and the node has no append-only file.
 /// Source: https://valkey.io/commands/waitaof
-[[nodiscard]] command<waitaof_counts> waitaof(std::int64_t local, std::int64_t replicas,
-                                              std::chrono::milliseconds timeout);
+[[nodiscard]] command<waitaof_counts> waitaof(exact<std::int64_t> local, exact<std::int64_t> replicas,
+                                              time_span timeout);
 
 }  // namespace valkeyxx::commands
 

@@ -12,6 +12,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -98,11 +99,11 @@ struct geo_area {
     geo_unit unit = geo_unit::meters;
 };
 /// Everything within the radius.
-[[nodiscard]] constexpr geo_area circle(double radius, geo_unit unit) noexcept {
+[[nodiscard]] constexpr geo_area circle(exact<double> radius, geo_unit unit) noexcept {
     return {.form = geo_area::shape::circle, .width = radius, .height = 0, .unit = unit};
 }
 /// A box of this width (west to east) and height (south to north).
-[[nodiscard]] constexpr geo_area box(double width, double height, geo_unit unit) noexcept {
+[[nodiscard]] constexpr geo_area box(exact<double> width, exact<double> height, geo_unit unit) noexcept {
     return {.form = geo_area::shape::box, .width = width, .height = height, .unit = unit};
 }
 
@@ -119,7 +120,7 @@ enum class geo_order : std::uint8_t { any, nearest_first, farthest_first };
 struct geosearch_options {
     geo_order order = geo_order::any;
     /// The maximum number of results; by default all. Returns the nearest ones, unless `order` differs.
-    std::optional<std::int64_t> count = {};
+    std::optional<upper_limit<>> count = {};
     bool first_found = false;  ///< with `count`: return the first results that are found, which is faster (ANY)
 };
 
@@ -168,34 +169,36 @@ struct geo_found {
 
 /// Returns the members around a position. Deprecated: use geosearch.
 /// Source: https://valkey.io/commands/georadius
-[[nodiscard]] command<std::vector<std::string>> georadius(std::string_view key, geo_point center, double radius,
+[[nodiscard]] command<std::vector<std::string>> georadius(std::string_view key, geo_point center, exact<double> radius,
                                                           geo_unit unit, geosearch_options options = {});
 /// As georadius, but replicas can run it. Deprecated: use geosearch.
 /// Source: https://valkey.io/commands/georadius_ro
-[[nodiscard]] command<std::vector<std::string>> georadius_ro(std::string_view key, geo_point center, double radius,
-                                                             geo_unit unit, geosearch_options options = {});
+[[nodiscard]] command<std::vector<std::string>> georadius_ro(std::string_view key, geo_point center,
+                                                             exact<double> radius, geo_unit unit,
+                                                             geosearch_options options = {});
 /// GEORADIUS with STORE: stores the members and their positions in another key of the same slot, and returns how many
 /// there are. Deprecated: use geosearchstore.
 /// Source: https://valkey.io/commands/georadius
-[[nodiscard]] command<std::int64_t> georadius_store(std::string_view key, geo_point center, double radius,
+[[nodiscard]] command<std::int64_t> georadius_store(std::string_view key, geo_point center, exact<double> radius,
                                                     geo_unit unit, std::string_view destination,
                                                     geosearch_options options = {});
 
 /// Returns the members around another member. Deprecated: use geosearch.
 /// Source: https://valkey.io/commands/georadiusbymember
 [[nodiscard]] command<std::vector<std::string>> georadiusbymember(std::string_view key, std::string_view center,
-                                                                  double radius, geo_unit unit,
+                                                                  exact<double> radius, geo_unit unit,
                                                                   geosearch_options options = {});
 /// As georadiusbymember, but replicas can run it. Deprecated: use geosearch.
 /// Source: https://valkey.io/commands/georadiusbymember_ro
 [[nodiscard]] command<std::vector<std::string>> georadiusbymember_ro(std::string_view key, std::string_view center,
-                                                                     double radius, geo_unit unit,
+                                                                     exact<double> radius, geo_unit unit,
                                                                      geosearch_options options = {});
 /// GEORADIUSBYMEMBER with STORE: stores the members and their positions in another key of the same slot, and returns
 /// how many there are. Deprecated: use geosearchstore.
 /// Source: https://valkey.io/commands/georadiusbymember
 [[nodiscard]] command<std::int64_t> georadiusbymember_store(std::string_view key, std::string_view center,
-                                                            double radius, geo_unit unit, std::string_view destination,
+                                                            exact<double> radius, geo_unit unit,
+                                                            std::string_view destination,
                                                             geosearch_options options = {});
 
 }  // namespace valkeyxx::commands

@@ -22,7 +22,9 @@
 #include <valkeyxx/commands/scan_step.hpp>
 #include <valkeyxx/commands/set_if.hpp>
 #include <valkeyxx/commands/time_to_live.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 #include <valkeyxx/unix_time.hpp>
 
 namespace valkeyxx::commands {
@@ -121,13 +123,13 @@ template <class... More>
 /// Increments the integer value of a field and returns the result. A field that does not exist counts as 0. Errors: ERR
 /// if the value is not an integer or would overflow.
 /// Source: https://valkey.io/commands/hincrby
-[[nodiscard]] command<std::int64_t> hincrby(std::string_view key, const argument& field, std::int64_t summand);
+[[nodiscard]] command<std::int64_t> hincrby(std::string_view key, const argument& field, exact<std::int64_t> summand);
 
 /// As hincrby, for floating-point numbers. Errors: ERR if the value is not a number, or if the result is infinite or
 /// not a number; `unexpected_reply` if the result is stored, but out of the range of a double. `as<std::string>()`
 /// returns it.
 /// Source: https://valkey.io/commands/hincrbyfloat
-[[nodiscard]] command<double> hincrbyfloat(std::string_view key, const argument& field, double summand);
+[[nodiscard]] command<double> hincrbyfloat(std::string_view key, const argument& field, exact<double> summand);
 
 /// Returns the name of a random field; nullopt if the key does not exist.
 /// Source: https://valkey.io/commands/hrandfield
@@ -138,21 +140,22 @@ template <class... More>
 /// Returns the names of random fields; empty if the key does not exist.
 /// @param count  the maximum number of different fields; if negative, exactly -count fields, possibly repeated
 /// Source: https://valkey.io/commands/hrandfield
-[[nodiscard]] command<std::vector<std::string>> hrandfield(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> hrandfield(std::string_view key, upper_limit<> count);
 
 /// As hrandfield with a count, with the values.
 /// Source: https://valkey.io/commands/hrandfield
 [[nodiscard]] command<std::vector<std::pair<std::string, std::string>>> hrandfield_with_values(std::string_view key,
-                                                                                               std::int64_t count);
+                                                                                               upper_limit<> count);
 
 /// One step of a scan of fields and values. The scan starts with cursor 0 and ends when the returned cursor is 0.
 /// Source: https://valkey.io/commands/hscan
-[[nodiscard]] command<scan_step<std::pair<std::string, std::string>>> hscan(std::string_view key, std::uint64_t cursor,
+[[nodiscard]] command<scan_step<std::pair<std::string, std::string>>> hscan(std::string_view key,
+                                                                            exact<std::uint64_t> cursor,
                                                                             element_scan_options options = {});
 
 /// HSCAN with NOVALUES: as hscan, but returns only the names of the fields.
 /// Source: https://valkey.io/commands/hscan
-[[nodiscard]] command<scan_step<std::string>> hscan_fields(std::string_view key, std::uint64_t cursor,
+[[nodiscard]] command<scan_step<std::string>> hscan_fields(std::string_view key, exact<std::uint64_t> cursor,
                                                            element_scan_options options = {});
 
 // --- fields with a time to live --------------------------------------------------------------------------------------
@@ -168,25 +171,25 @@ enum class hexpired : std::int8_t {
 /// Sets the time to live of fields, and returns the result for each in order. 0 deletes the fields. Sends HPEXPIRE.
 /// Since Valkey 9.0. Example: `hexpire("k", 10s, {"a", "b"}, expire_if::has_none)`
 /// Source: https://valkey.io/commands/hpexpire
-[[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, std::chrono::milliseconds lifetime,
-                                                     const strings& fields, expire_if condition = expire_if::always);
+[[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, time_span lifetime, const strings& fields,
+                                                     expire_if condition = expire_if::always);
 template <class... More>
     requires further_members<More...>
-[[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, std::chrono::milliseconds lifetime,
-                                                     const argument& field, const More&... more) {
+[[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, time_span lifetime, const argument& field,
+                                                     const More&... more) {
     return hexpire(key, lifetime, std::array{field, argument{more}...});
 }
 /// The same as hexpire. Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hpexpire
-[[nodiscard]] inline command<std::vector<hexpired>> hpexpire(std::string_view key, std::chrono::milliseconds lifetime,
+[[nodiscard]] inline command<std::vector<hexpired>> hpexpire(std::string_view key, time_span lifetime,
                                                              const strings& fields,
                                                              expire_if condition = expire_if::always) {
     return hexpire(key, lifetime, fields.view(), condition);
 }
 template <class... More>
     requires further_members<More...>
-[[nodiscard]] command<std::vector<hexpired>> hpexpire(std::string_view key, std::chrono::milliseconds lifetime,
-                                                      const argument& field, const More&... more) {
+[[nodiscard]] command<std::vector<hexpired>> hpexpire(std::string_view key, time_span lifetime, const argument& field,
+                                                      const More&... more) {
     return hexpire(key, lifetime, std::array{field, argument{more}...});
 }
 
@@ -281,13 +284,11 @@ template <class... More>
 /// Returns the values of fields and sets their time to live, at least 1 ms; nullopt for each field that does not exist.
 /// Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hgetex
-[[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key,
-                                                                      std::chrono::milliseconds expiry,
+[[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key, time_span expiry,
                                                                       const strings& fields);
 template <class... More>
     requires further_members<More...>
-[[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key,
-                                                                      std::chrono::milliseconds expiry,
+[[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key, time_span expiry,
                                                                       const argument& field, const More&... more) {
     return hgetex(key, expiry, std::array{field, argument{more}...});
 }
@@ -323,7 +324,7 @@ struct hsetex_options {
     /// Set the fields only if all of them exist, or only if none does.
     set_if field_condition = set_if::always;
     /// The time to live, at least 1 ms. By default, the fields do not expire.
-    std::optional<std::chrono::milliseconds> expiry = {};
+    std::optional<time_span> expiry = {};
     /// Keep the times to live of existing fields.
     bool keep_ttl = false;
     /// The time at which the fields expire, by the server's clock. Rounded down to milliseconds.

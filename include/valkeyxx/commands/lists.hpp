@@ -19,7 +19,9 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::commands {
 
@@ -86,7 +88,7 @@ template <class... More>
     return command<std::optional<std::string>>{std::in_place, command_id::lpop, key};
 }
 /// Removes and returns up to `count` elements from the left end (0 or more); nullopt if the list does not exist.
-[[nodiscard]] command<std::optional<std::vector<std::string>>> lpop(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::optional<std::vector<std::string>>> lpop(std::string_view key, upper_limit<> count);
 
 /// Removes and returns the last element; nullopt if there is none. Deletes the key with its last element.
 /// Source: https://valkey.io/commands/rpop
@@ -95,12 +97,13 @@ template <class... More>
 }
 /// Removes and returns up to `count` elements from the right end (0 or more), the last one first; nullopt if the list
 /// does not exist.
-[[nodiscard]] command<std::optional<std::vector<std::string>>> rpop(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::optional<std::vector<std::string>>> rpop(std::string_view key, upper_limit<> count);
 
 /// Removes and returns up to `count` elements (1 or more) from one end of the first list that is not empty; nullopt if
 /// all are empty. Errors: `cross_slot` if the keys are in different slots.
 /// Source: https://valkey.io/commands/lmpop
-[[nodiscard]] command<std::optional<popped_elements>> lmpop(const strings& keys, list_end from, std::int64_t count = 1);
+[[nodiscard]] command<std::optional<popped_elements>> lmpop(const strings& keys, list_end from,
+                                                            upper_limit<> count = 1);
 
 /// Moves an element from one end of a list to an end of the same or another list, and returns it; nullopt if there is
 /// none. Both keys must be in one slot.
@@ -119,7 +122,7 @@ template <class... More>
 
 /// Returns the element at an index; nullopt if there is none. 0 is the first element, -1 the last.
 /// Source: https://valkey.io/commands/lindex
-[[nodiscard]] command<std::optional<std::string>> lindex(std::string_view key, std::int64_t index);
+[[nodiscard]] command<std::optional<std::string>> lindex(std::string_view key, exact<std::int64_t> index);
 
 /// Returns the length of a list; 0 if the key does not exist.
 /// Source: https://valkey.io/commands/llen
@@ -130,14 +133,15 @@ template <class... More>
 /// Returns the elements from index `first` to `last`, inclusive. 0 is the first element, -1 the last. Empty if there
 /// are none.
 /// Source: https://valkey.io/commands/lrange
-[[nodiscard]] command<std::vector<std::string>> lrange(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<std::vector<std::string>> lrange(std::string_view key, exact<std::int64_t> first,
+                                                       upper_limit<> last);
 
 /// Options of LPOS.
 struct lpos_options {
     /// The match to start with: 1 is the first, 2 the second; -1 is the last, and searches from the right. Not 0.
-    std::int64_t rank = 1;
+    exact<std::int64_t> rank = 1;
     /// The maximum number of elements to compare; by default all.
-    std::optional<std::int64_t> max_length = {};
+    std::optional<upper_limit<>> max_length = {};
 };
 
 /// Returns the index of an element; nullopt if there is no match.
@@ -146,10 +150,10 @@ struct lpos_options {
                                                         lpos_options options = {});
 /// Returns the indexes of the first `count` matches, or of all with nullopt; empty if there are none.
 [[nodiscard]] command<std::vector<std::int64_t>> lpos(std::string_view key, std::string_view element,
-                                                      std::optional<std::int64_t> count, lpos_options options = {});
+                                                      std::optional<upper_limit<>> count, lpos_options options = {});
 template <encoded_type Encoded>
 [[nodiscard]] command<std::vector<std::int64_t>> lpos(std::string_view key, const Encoded& element,
-                                                      std::optional<std::int64_t> count, lpos_options options = {}) {
+                                                      std::optional<upper_limit<>> count, lpos_options options = {}) {
     return lpos(key, argument{element}.text(), count, options);
 }
 
@@ -162,47 +166,47 @@ template <encoded_type Encoded>
 /// Removes elements that equal `element`, and returns how many.
 /// @param count  the maximum number; if negative, -count of them, starting from the right end; 0: all
 /// Source: https://valkey.io/commands/lrem
-[[nodiscard]] command<std::int64_t> lrem(std::string_view key, std::int64_t count, std::string_view element);
+[[nodiscard]] command<std::int64_t> lrem(std::string_view key, upper_limit<> count, std::string_view element);
 template <encoded_type Encoded>
-[[nodiscard]] command<std::int64_t> lrem(std::string_view key, std::int64_t count, const Encoded& element) {
+[[nodiscard]] command<std::int64_t> lrem(std::string_view key, upper_limit<> count, const Encoded& element) {
     return lrem(key, count, argument{element}.text());
 }
 
 /// Replaces the element at an index. 0 is the first element, -1 the last. Errors: ERR if the key or the index does not
 /// exist.
 /// Source: https://valkey.io/commands/lset
-[[nodiscard]] command<void> lset(std::string_view key, std::int64_t index, const argument& element);
+[[nodiscard]] command<void> lset(std::string_view key, exact<std::int64_t> index, const argument& element);
 
 /// Keeps only the elements from index `first` to `last`, inclusive. 0 is the first element, -1 the last.
 /// Source: https://valkey.io/commands/ltrim
-[[nodiscard]] command<void> ltrim(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<void> ltrim(std::string_view key, exact<std::int64_t> first, upper_limit<> last);
 
 /// Removes and returns the first element of the first list that is not empty. If all are empty, waits for an element;
 /// nullopt if none arrives in time. Uses an exclusive connection (see above). Errors: `cross_slot` if the keys are in
 /// different slots.
-/// @param timeout  at least 1 ms; 0: no limit. It is added to `config::command_timeout`
+/// @param timeout  0: no limit; negative: it does not wait. It is added to `config::command_timeout`
 /// Source: https://valkey.io/commands/blpop
-[[nodiscard]] command<std::optional<popped_element>> blpop(const strings& keys, std::chrono::milliseconds timeout);
+[[nodiscard]] command<std::optional<popped_element>> blpop(const strings& keys, time_span timeout);
 
 /// As blpop, but takes the last element.
 /// Source: https://valkey.io/commands/brpop
-[[nodiscard]] command<std::optional<popped_element>> brpop(const strings& keys, std::chrono::milliseconds timeout);
+[[nodiscard]] command<std::optional<popped_element>> brpop(const strings& keys, time_span timeout);
 
 /// As lmpop, but waits for an element if all lists are empty, as blpop does.
 /// Source: https://valkey.io/commands/blmpop
-[[nodiscard]] command<std::optional<popped_elements>> blmpop(const strings& keys, list_end from,
-                                                             std::chrono::milliseconds timeout, std::int64_t count = 1);
+[[nodiscard]] command<std::optional<popped_elements>> blmpop(const strings& keys, list_end from, time_span timeout,
+                                                             upper_limit<> count = 1);
 
 /// As lmove, but waits for an element if the source is empty, as blpop does.
 /// Source: https://valkey.io/commands/blmove
 [[nodiscard]] command<std::optional<std::string>> blmove(std::string_view source, std::string_view destination,
-                                                         list_end from, list_end to, std::chrono::milliseconds timeout);
+                                                         list_end from, list_end to, time_span timeout);
 
 /// As rpoplpush, but waits for an element if the source is empty, as blpop does. Deprecated: use blmove with
 /// `list_end::right` and `list_end::left`.
 /// Source: https://valkey.io/commands/brpoplpush
 [[nodiscard]] command<std::optional<std::string>> brpoplpush(std::string_view source, std::string_view destination,
-                                                             std::chrono::milliseconds timeout);
+                                                             time_span timeout);
 
 }  // namespace valkeyxx::commands
 

@@ -16,6 +16,7 @@
 
 #include <valkeyxx/convert.hpp>
 #include <valkeyxx/detail/reply_pairs.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx {
 
@@ -35,7 +36,7 @@ struct element_scan_options {
     std::string_view match = "*";
     /// About how many items the server examines in one step. Small keys with a compact encoding are returned in a
     /// single step.
-    std::int64_t count = 10;
+    exact<std::int64_t> count = 10;
 };
 
 }  // namespace commands

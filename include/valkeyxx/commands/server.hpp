@@ -23,6 +23,7 @@
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/commands/flush_mode.hpp>
 #include <valkeyxx/commands/time_to_live.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -58,7 +59,7 @@ namespace valkeyxx::commands {
 
 /// Swaps two databases. Errors: ERR in a cluster with only one database.
 /// Source: https://valkey.io/commands/swapdb
-[[nodiscard]] command<void> swapdb(std::int64_t one, std::int64_t other);
+[[nodiscard]] command<void> swapdb(exact<std::int64_t> one, exact<std::int64_t> other);
 
 // --- server information ----------------------------------------------------------------------------------------------
 
@@ -117,9 +118,9 @@ struct role_info {
 
 /// Options of LOLWUT.
 struct lolwut_options {
-    std::optional<std::int64_t> version = {};       ///< the server version whose picture to draw
-    std::span<const std::int64_t> parameters = {};  ///< parameters of the picture; the span has to remain valid until
-                                                    ///< the command is created
+    std::optional<exact<std::int64_t>> version = {};  ///< the server version whose picture to draw
+    std::span<const std::int64_t> parameters = {};    ///< parameters of the picture; the span has to remain valid until
+                                                      ///< the command is created
 };
 
 /// Returns a picture made of characters, and the server's version.
@@ -187,7 +188,7 @@ enum class bgsave_when : std::uint8_t {
 /// Makes the node a replica of another server, which replaces its data. Errors: ERR in a cluster: use
 /// cluster_replicate.
 /// Source: https://valkey.io/commands/replicaof
-[[nodiscard]] command<void> replicaof(std::string_view host, std::uint16_t port);
+[[nodiscard]] command<void> replicaof(std::string_view host, exact<std::uint16_t> port);
 
 /// Makes the node a primary, which keeps its data. Errors: ERR in a cluster.
 /// Source: https://valkey.io/commands/replicaof
@@ -195,7 +196,7 @@ enum class bgsave_when : std::uint8_t {
 
 /// Deprecated: use replicaof.
 /// Source: https://valkey.io/commands/slaveof
-[[nodiscard]] command<void> slaveof(std::string_view host, std::uint16_t port);
+[[nodiscard]] command<void> slaveof(std::string_view host, exact<std::uint16_t> port);
 /// Deprecated: use replicaof_no_one.
 /// Source: https://valkey.io/commands/slaveof
 [[nodiscard]] command<void> slaveof_no_one();
@@ -216,7 +217,7 @@ struct slowlog_entry {
 /// Returns the latest commands that took longer than `slowlog-log-slower-than`: up to `count` from each node, or all
 /// with nullopt.
 /// Source: https://valkey.io/commands/slowlog-get
-[[nodiscard]] command<std::vector<slowlog_entry>> slowlog_get(std::optional<std::int64_t> count = 10);
+[[nodiscard]] command<std::vector<slowlog_entry>> slowlog_get(std::optional<upper_limit<>> count = 10);
 
 /// Returns the number of entries in the slow logs of all nodes of a cluster, or else of the primary.
 /// Source: https://valkey.io/commands/slowlog-len
@@ -247,7 +248,7 @@ struct commandlog_entry {
 /// Returns the latest entries of a command log: up to `count` from each node, or all with nullopt. Since Valkey 8.1.
 /// Source: https://valkey.io/commands/commandlog-get
 [[nodiscard]] command<std::vector<commandlog_entry>> commandlog_get(commandlog which,
-                                                                    std::optional<std::int64_t> count = 10);
+                                                                    std::optional<upper_limit<>> count = 10);
 
 /// Returns the number of entries in a command log on all nodes of a cluster, or else on the primary. Since Valkey 8.1.
 /// Source: https://valkey.io/commands/commandlog-len
@@ -320,7 +321,7 @@ template <std::convertible_to<std::string_view>... More>
 
 /// Options of MEMORY USAGE.
 struct memory_usage_options {
-    std::optional<std::int64_t> samples = 5;  ///< the number of elements to sample; nullopt: all
+    std::optional<upper_limit<>> samples = 5;  ///< the number of elements to sample; nullopt: all
 };
 
 /// Returns the approximate memory usage of a key and its value in bytes; nullopt if the key does not exist.

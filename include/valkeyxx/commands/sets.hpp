@@ -18,6 +18,7 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/commands/scan_step.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -78,7 +79,7 @@ template <class... More>
     return command<std::optional<std::string>>{std::in_place, command_id::spop, key};
 }
 /// Removes and returns up to `count` random members (0 or more); empty if there are none.
-[[nodiscard]] command<std::vector<std::string>> spop(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> spop(std::string_view key, upper_limit<> count);
 
 /// Returns a random member without removing it; nullopt if there is none.
 /// Source: https://valkey.io/commands/srandmember
@@ -87,7 +88,7 @@ template <class... More>
 }
 /// Returns random members without removing them; empty if there are none.
 /// @param count  the maximum number of different members; if negative, exactly -count members, possibly repeated
-[[nodiscard]] command<std::vector<std::string>> srandmember(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> srandmember(std::string_view key, upper_limit<> count);
 
 /// Returns the members of the first set that are in none of the others.
 /// Source: https://valkey.io/commands/sdiff
@@ -144,11 +145,11 @@ template <std::convertible_to<std::string_view>... More>
 /// Returns the number of members that are in all sets.
 /// @param limit  stop counting at this number; by default there is no limit
 /// Source: https://valkey.io/commands/sintercard
-[[nodiscard]] command<std::int64_t> sintercard(const strings& keys, std::optional<std::int64_t> limit = {});
+[[nodiscard]] command<std::int64_t> sintercard(const strings& keys, std::optional<upper_limit<>> limit = {});
 
 /// One step of a scan of the members. The scan starts with cursor 0 and ends when the returned cursor is 0.
 /// Source: https://valkey.io/commands/sscan
-[[nodiscard]] command<scan_step<std::string>> sscan(std::string_view key, std::uint64_t cursor,
+[[nodiscard]] command<scan_step<std::string>> sscan(std::string_view key, exact<std::uint64_t> cursor,
                                                     element_scan_options options = {});
 
 }  // namespace valkeyxx::commands

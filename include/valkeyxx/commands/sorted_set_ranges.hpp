@@ -8,26 +8,30 @@
 #include <limits>
 #include <optional>
 #include <string_view>
+#include <type_traits>
 
 #include <valkeyxx/detail/requirements.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx::commands {
 
 /// A limit of a range of scores. A plain number is an inclusive limit.
 class score_bound {
   public:
-    constexpr score_bound(double score) noexcept : score_{score} {}
+    template <class Number>
+        requires std::is_convertible_v<const Number&, double>
+    constexpr score_bound(const Number& score) : score_{upper_limit<double>{score}} {}
     /// The range includes the score.
-    static constexpr score_bound inclusive(double score) noexcept { return {score}; }
+    static constexpr score_bound inclusive(upper_limit<double> score) { return {score}; }
     /// The range excludes the score.
-    static constexpr score_bound exclusive(double score) noexcept {
+    static constexpr score_bound exclusive(upper_limit<double> score) {
         score_bound bound{score};
         bound.exclusive_ = true;
         return bound;
     }
     /// Below and above all scores.
-    static constexpr score_bound lowest() noexcept { return {-std::numeric_limits<double>::infinity()}; }
-    static constexpr score_bound highest() noexcept { return {std::numeric_limits<double>::infinity()}; }
+    static constexpr score_bound lowest() { return {-std::numeric_limits<double>::infinity()}; }
+    static constexpr score_bound highest() { return {std::numeric_limits<double>::infinity()}; }
 
     [[nodiscard]] constexpr double score() const noexcept { return score_; }
     [[nodiscard]] constexpr bool is_exclusive() const noexcept { return exclusive_; }
@@ -75,8 +79,8 @@ struct lex_range {
 
 /// Selects a part of the results.
 struct range_limit {
-    std::int64_t offset = 0;                 ///< the number of results to skip
-    std::optional<std::int64_t> count = {};  ///< the maximum number of results; by default all
+    exact<std::int64_t> offset = 0;           ///< the number of results to skip
+    std::optional<upper_limit<>> count = {};  ///< the maximum number of results; by default all
 };
 
 }  // namespace valkeyxx::commands

@@ -27,7 +27,9 @@
 #include <valkeyxx/commands/scan_step.hpp>
 #include <valkeyxx/commands/sort_order.hpp>
 #include <valkeyxx/commands/sorted_set_ranges.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::commands {
 
@@ -37,7 +39,8 @@ namespace valkeyxx::commands {
 /// to the strings, which have to outlive the call.
 class scored_members {
   public:
-    scored_members(std::initializer_list<std::pair<std::string_view, double>> list) : held_{list} {}
+    scored_members(std::initializer_list<std::pair<std::string_view, exact<double>>> list)
+        : held_(list.begin(), list.end()) {}
     template <detail::range Range>
         requires(std::is_lvalue_reference_v<detail::element_of<const Range>> &&
                  requires(detail::element_of<const Range> pair) {
@@ -45,7 +48,7 @@ class scored_members {
                      { pair.second } -> std::convertible_to<double>;
                  })
     scored_members(const Range& range) {
-        for (const auto& [member, score] : range) held_.emplace_back(member, static_cast<double>(score));
+        for (const auto& [member, score] : range) held_.emplace_back(member, exact<double>{score});
     }
     scored_members(const scored_members&) = delete;
     scored_members& operator=(const scored_members&) = delete;
@@ -137,50 +140,50 @@ struct ranked_score {
 [[nodiscard]] command<std::int64_t> zadd(std::string_view key, const scored_members& members,
                                          zadd_options options = {});
 /// The same for one member. Example: `zadd("k", 1.5, "ada", {.condition = zadd_if::greater})`
-[[nodiscard]] command<std::int64_t> zadd(std::string_view key, double score, std::string_view member,
+[[nodiscard]] command<std::int64_t> zadd(std::string_view key, exact<double> score, std::string_view member,
                                          zadd_options options = {});
 template <encoded_type Encoded>
-[[nodiscard]] command<std::int64_t> zadd(std::string_view key, double score, const Encoded& member,
+[[nodiscard]] command<std::int64_t> zadd(std::string_view key, exact<double> score, const Encoded& member,
                                          zadd_options options = {}) {
     return zadd(key, score, argument{member}.text(), options);
 }
 template <detail::text_or_encoded Member>
-[[nodiscard]] command<std::int64_t> zadd(std::string_view key, const Member& member, double score,
+[[nodiscard]] command<std::int64_t> zadd(std::string_view key, const Member& member, exact<double> score,
                                          zadd_options options = {}) {
     return zadd(key, score, argument{member}.text(), options);
 }
 template <detail::plain_number Member>
-void zadd(std::string_view, double, Member, zadd_options = {}) = delete;  // write the member as text
+void zadd(std::string_view, exact<double>, Member, zadd_options = {}) = delete;  // write the member as text
 
 /// ZADD with INCR: increments the score of a member and returns the result; nullopt if the condition is not met. A
 /// member that does not exist counts as 0.
 /// Source: https://valkey.io/commands/zadd
-[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, double summand, std::string_view member,
-                                                       zadd_if condition = zadd_if::always);
+[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, exact<double> summand,
+                                                       std::string_view member, zadd_if condition = zadd_if::always);
 template <encoded_type Encoded>
-[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, double summand, const Encoded& member,
-                                                       zadd_if condition = zadd_if::always) {
+[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, exact<double> summand,
+                                                       const Encoded& member, zadd_if condition = zadd_if::always) {
     return zadd_incr(key, summand, argument{member}.text(), condition);
 }
 template <detail::text_or_encoded Member>
-[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, const Member& member, double summand,
-                                                       zadd_if condition = zadd_if::always) {
+[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, const Member& member,
+                                                       exact<double> summand, zadd_if condition = zadd_if::always) {
     return zadd_incr(key, summand, argument{member}.text(), condition);
 }
 
 /// Increments the score of a member and returns the result. A member that does not exist counts as 0.
 /// Source: https://valkey.io/commands/zincrby
-[[nodiscard]] command<double> zincrby(std::string_view key, double summand, std::string_view member);
+[[nodiscard]] command<double> zincrby(std::string_view key, exact<double> summand, std::string_view member);
 template <encoded_type Encoded>
-[[nodiscard]] command<double> zincrby(std::string_view key, double summand, const Encoded& member) {
+[[nodiscard]] command<double> zincrby(std::string_view key, exact<double> summand, const Encoded& member) {
     return zincrby(key, summand, argument{member}.text());
 }
 template <detail::text_or_encoded Member>
-[[nodiscard]] command<double> zincrby(std::string_view key, const Member& member, double summand) {
+[[nodiscard]] command<double> zincrby(std::string_view key, const Member& member, exact<double> summand) {
     return zincrby(key, summand, argument{member}.text());
 }
 template <detail::plain_number Member>
-void zincrby(std::string_view, double, Member) = delete;  // write the member as text
+void zincrby(std::string_view, exact<double>, Member) = delete;  // write the member as text
 
 /// Removes members and returns how many existed. Deletes the key with its last member.
 /// Source: https://valkey.io/commands/zrem
@@ -194,7 +197,8 @@ template <class... More>
 /// Removes the members from index `first` to `last`, inclusive, and returns how many. 0 is the member with the lowest
 /// score, -1 the one with the highest.
 /// Source: https://valkey.io/commands/zremrangebyrank
-[[nodiscard]] command<std::int64_t> zremrangebyrank(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<std::int64_t> zremrangebyrank(std::string_view key, exact<std::int64_t> first,
+                                                    upper_limit<> last);
 
 /// Removes the members whose scores are in a range, and returns how many. Example: `zremrangebyscore("k", {.max = 5})`
 /// Source: https://valkey.io/commands/zremrangebyscore
@@ -210,7 +214,7 @@ template <class... More>
     return command<std::optional<scored_member>>{std::in_place, command_id::zpopmin, key};
 }
 /// Removes and returns up to `count` members (0 or more), starting with the lowest score; empty if there are none.
-[[nodiscard]] command<member_scores> zpopmin(std::string_view key, std::int64_t count);
+[[nodiscard]] command<member_scores> zpopmin(std::string_view key, upper_limit<> count);
 
 /// Removes and returns the member with the highest score; nullopt if there is none.
 /// Source: https://valkey.io/commands/zpopmax
@@ -218,27 +222,28 @@ template <class... More>
     return command<std::optional<scored_member>>{std::in_place, command_id::zpopmax, key};
 }
 /// Removes and returns up to `count` members (0 or more), starting with the highest score; empty if there are none.
-[[nodiscard]] command<member_scores> zpopmax(std::string_view key, std::int64_t count);
+[[nodiscard]] command<member_scores> zpopmax(std::string_view key, upper_limit<> count);
 
 /// Removes and returns up to `count` members (1 or more) with the lowest or highest scores of the first sorted set that
 /// is not empty; nullopt if all are empty.
 /// Source: https://valkey.io/commands/zmpop
-[[nodiscard]] command<std::optional<popped_members>> zmpop(const strings& keys, score_end from, std::int64_t count = 1);
+[[nodiscard]] command<std::optional<popped_members>> zmpop(const strings& keys, score_end from,
+                                                           upper_limit<> count = 1);
 
 /// Removes and returns the member with the lowest score of the first sorted set that is not empty. If all are empty,
 /// waits for a member; nullopt if none arrives in time. Uses an exclusive connection (see above).
-/// @param timeout  at least 1 ms; 0: no limit. It is added to `config::command_timeout`
+/// @param timeout  0: no limit; negative: it does not wait. It is added to `config::command_timeout`
 /// Source: https://valkey.io/commands/bzpopmin
-[[nodiscard]] command<std::optional<popped_member>> bzpopmin(const strings& keys, std::chrono::milliseconds timeout);
+[[nodiscard]] command<std::optional<popped_member>> bzpopmin(const strings& keys, time_span timeout);
 
 /// As bzpopmin, but takes the member with the highest score.
 /// Source: https://valkey.io/commands/bzpopmax
-[[nodiscard]] command<std::optional<popped_member>> bzpopmax(const strings& keys, std::chrono::milliseconds timeout);
+[[nodiscard]] command<std::optional<popped_member>> bzpopmax(const strings& keys, time_span timeout);
 
 /// As zmpop, but waits for a member if all sorted sets are empty, as bzpopmin does.
 /// Source: https://valkey.io/commands/bzmpop
-[[nodiscard]] command<std::optional<popped_members>> bzmpop(const strings& keys, score_end from,
-                                                            std::chrono::milliseconds timeout, std::int64_t count = 1);
+[[nodiscard]] command<std::optional<popped_members>> bzmpop(const strings& keys, score_end from, time_span timeout,
+                                                            upper_limit<> count = 1);
 
 // --- members and counts ----------------------------------------------------------------------------------------------
 
@@ -299,16 +304,17 @@ template <class... More>
 }
 /// Returns random members; empty if there are none.
 /// @param count  the maximum number of different members; if negative, exactly -count members, possibly repeated
-[[nodiscard]] command<std::vector<std::string>> zrandmember(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> zrandmember(std::string_view key, upper_limit<> count);
 /// As zrandmember with a count, with the scores.
-[[nodiscard]] command<member_scores> zrandmember_with_scores(std::string_view key, std::int64_t count);
+[[nodiscard]] command<member_scores> zrandmember_with_scores(std::string_view key, upper_limit<> count);
 
 /// One step of a scan of members and scores. The scan starts with cursor 0 and ends when the returned cursor is 0.
 /// Source: https://valkey.io/commands/zscan
-[[nodiscard]] command<scan_step<std::pair<std::string, double>>> zscan(std::string_view key, std::uint64_t cursor,
+[[nodiscard]] command<scan_step<std::pair<std::string, double>>> zscan(std::string_view key,
+                                                                       exact<std::uint64_t> cursor,
                                                                        element_scan_options options = {});
 /// ZSCAN with NOSCORES: as zscan, but returns only the members.
-[[nodiscard]] command<scan_step<std::string>> zscan_members(std::string_view key, std::uint64_t cursor,
+[[nodiscard]] command<scan_step<std::string>> zscan_members(std::string_view key, exact<std::uint64_t> cursor,
                                                             element_scan_options options = {});
 
 // --- ranges ----------------------------------------------------------------------------------------------------------
@@ -316,8 +322,8 @@ template <class... More>
 /// Returns the members from index `first` to `last`, inclusive. 0 is the first member in the requested order, -1 the
 /// last. Empty if there are none.
 /// Source: https://valkey.io/commands/zrange
-[[nodiscard]] command<std::vector<std::string>> zrange(std::string_view key, std::int64_t first, std::int64_t last,
-                                                       sort_order order = sort_order::ascending);
+[[nodiscard]] command<std::vector<std::string>> zrange(std::string_view key, exact<std::int64_t> first,
+                                                       upper_limit<> last, sort_order order = sort_order::ascending);
 /// Returns the members whose scores are in a range (BYSCORE). Example: `zrange("k", score_range{1, 5}, {.order =
 /// sort_order::descending, .limit = {.count = 10}})`
 [[nodiscard]] command<std::vector<std::string>> zrange(std::string_view key, score_range range,
@@ -328,8 +334,8 @@ template <class... More>
 
 /// As zrange, with the scores.
 /// Source: https://valkey.io/commands/zrange
-[[nodiscard]] command<member_scores> zrange_with_scores(std::string_view key, std::int64_t first, std::int64_t last,
-                                                        sort_order order = sort_order::ascending);
+[[nodiscard]] command<member_scores> zrange_with_scores(std::string_view key, exact<std::int64_t> first,
+                                                        upper_limit<> last, sort_order order = sort_order::ascending);
 [[nodiscard]] command<member_scores> zrange_with_scores(std::string_view key, score_range range,
                                                         zrange_options options = {});
 
@@ -337,7 +343,7 @@ template <class... More>
 /// or deletes it if the result is empty.
 /// Source: https://valkey.io/commands/zrangestore
 [[nodiscard]] command<std::int64_t> zrangestore(std::string_view destination, std::string_view source,
-                                                std::int64_t first, std::int64_t last,
+                                                exact<std::int64_t> first, upper_limit<> last,
                                                 sort_order order = sort_order::ascending);
 [[nodiscard]] command<std::int64_t> zrangestore(std::string_view destination, std::string_view source,
                                                 score_range range, zrange_options options = {});
@@ -347,10 +353,12 @@ template <class... More>
 /// Returns the members from index `first` to `last` in descending order. Deprecated: use zrange with
 /// `sort_order::descending`.
 /// Source: https://valkey.io/commands/zrevrange
-[[nodiscard]] command<std::vector<std::string>> zrevrange(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<std::vector<std::string>> zrevrange(std::string_view key, exact<std::int64_t> first,
+                                                          upper_limit<> last);
 /// As zrevrange, with the scores.
 /// Source: https://valkey.io/commands/zrevrange
-[[nodiscard]] command<member_scores> zrevrange_with_scores(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<member_scores> zrevrange_with_scores(std::string_view key, exact<std::int64_t> first,
+                                                           upper_limit<> last);
 
 /// Returns the members whose scores are in a range. Deprecated: use zrange with a score_range.
 /// Source: https://valkey.io/commands/zrangebyscore
@@ -464,7 +472,7 @@ template <std::convertible_to<std::string_view>... More>
 /// Returns the number of members that are in all sorted sets.
 /// @param limit  stop counting at this number; by default there is no limit
 /// Source: https://valkey.io/commands/zintercard
-[[nodiscard]] command<std::int64_t> zintercard(const strings& keys, std::optional<std::int64_t> limit = {});
+[[nodiscard]] command<std::int64_t> zintercard(const strings& keys, std::optional<upper_limit<>> limit = {});
 
 }  // namespace valkeyxx::commands
 

@@ -16,7 +16,10 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
+#include <valkeyxx/unix_time.hpp>
 
 namespace valkeyxx::commands {
 
@@ -36,13 +39,13 @@ struct stream_batch {
 
 /// Removes the oldest entries of a stream. Set either `max_length` or `min_id`.
 struct stream_trim {
-    std::optional<std::int64_t> max_length = {};  ///< the number of entries to keep
-    std::string_view min_id = {};                 ///< remove entries with lower IDs
+    std::optional<upper_limit<>> max_length = {};  ///< the number of entries to keep
+    std::string_view min_id = {};                  ///< remove entries with lower IDs
     /// Allow the server to keep some more entries, which is faster.
     bool approximately = false;
     /// The maximum number of entries to remove in one call; 0: no limit. Requires `approximately`. The default is the
     /// server's own limit.
-    std::optional<std::int64_t> limit = {};
+    std::optional<upper_limit<>> limit = {};
 };
 
 /// Options of XADD.
@@ -93,8 +96,8 @@ template <std::convertible_to<std::string_view>... More>
 
 /// Options of XSETID.
 struct xsetid_options {
-    std::optional<std::int64_t> entries_added = {};  ///< the number of entries ever added; by default unchanged
-    std::string_view max_deleted_id = {};            ///< the highest deleted ID; by default unchanged
+    std::optional<exact<std::int64_t>> entries_added = {};  ///< the number of entries ever added; by default unchanged
+    std::string_view max_deleted_id = {};                   ///< the highest deleted ID; by default unchanged
 };
 
 /// Sets the last ID of a stream. Errors: ERR if the stream does not exist or has an entry with a higher ID.
@@ -103,7 +106,7 @@ struct xsetid_options {
 
 /// Options of XRANGE and XREVRANGE.
 struct xrange_options {
-    std::optional<std::int64_t> count = {};  ///< the maximum number of entries; by default all
+    std::optional<upper_limit<>> count = {};  ///< the maximum number of entries; by default all
 };
 
 /// Returns the entries from one ID to another, inclusive, in ascending order; empty if the stream does not exist. "-"
@@ -120,10 +123,10 @@ struct xrange_options {
 
 /// Options of XREAD.
 struct xread_options {
-    std::optional<std::int64_t> count = {};  ///< the maximum number of entries from each stream; by default all
-    /// The time to wait if there are no entries; 0: no limit; by default the command does not wait. It then uses an
+    std::optional<upper_limit<>> count = {};  ///< the maximum number of entries from each stream; by default all
+    /// The time to wait if there are no entries; 0: no limit; negative or not set: it does not wait. It then uses an
     /// exclusive connection, and the time is added to config::command_timeout.
-    std::optional<std::chrono::milliseconds> block = {};
+    std::optional<time_span> block = {};
 };
 
 /// Returns the entries after an ID from one or more streams: `xread({{"log", "0"}, {"{log}2", "$"}})`. "$" is the
@@ -141,9 +144,9 @@ template <std::convertible_to<std::string_view> Key>
 
 /// Options of XREADGROUP.
 struct xreadgroup_options {
-    std::optional<std::int64_t> count = {};               ///< as for xread
-    std::optional<std::chrono::milliseconds> block = {};  ///< as for xread
-    bool no_ack = false;                                  ///< acknowledge entries when they are delivered
+    std::optional<upper_limit<>> count = {};  ///< as for xread
+    std::optional<time_span> block = {};      ///< as for xread
+    bool no_ack = false;                      ///< acknowledge entries when they are delivered
 };
 
 /// Reads from streams as a consumer of a group. The ID ">" returns entries that were not delivered to the group yet;
@@ -174,11 +177,11 @@ template <std::convertible_to<std::string_view>... More>
 /// Options of XCLAIM.
 struct xclaim_options {
     /// The time since the last delivery to store; the default is 0. Not together with `delivered_at`.
-    std::optional<std::chrono::milliseconds> idle = {};
+    std::optional<time_span> idle = {};
     /// The time of the last delivery to store.
-    std::optional<std::chrono::sys_time<std::chrono::milliseconds>> delivered_at = {};
+    std::optional<unix_time> delivered_at = {};
     /// The number of deliveries to store; by default the previous number plus one.
-    std::optional<std::int64_t> deliveries = {};
+    std::optional<exact<std::int64_t>> deliveries = {};
     /// Also claim entries that are not pending.
     bool force = false;
     /// Set the group's last delivered ID to this one if it is higher.
@@ -190,15 +193,14 @@ struct xclaim_options {
 /// with `invalid_argument` if both `idle` and `delivered_at` are set.
 /// Source: https://valkey.io/commands/xclaim
 [[nodiscard]] command<std::vector<stream_entry>> xclaim(std::string_view key, std::string_view group,
-                                                        std::string_view consumer, std::chrono::milliseconds min_idle,
+                                                        std::string_view consumer, time_span min_idle,
                                                         const strings& ids, xclaim_options options = {});
 
 /// XCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries.
 /// Source: https://valkey.io/commands/xclaim
 [[nodiscard]] command<std::vector<std::string>> xclaim_justid(std::string_view key, std::string_view group,
-                                                              std::string_view consumer,
-                                                              std::chrono::milliseconds min_idle, const strings& ids,
-                                                              xclaim_options options = {});
+                                                              std::string_view consumer, time_span min_idle,
+                                                              const strings& ids, xclaim_options options = {});
 
 /// The result of XAUTOCLAIM.
 struct claimed_entries {
@@ -216,20 +218,20 @@ struct claimed_ids {
 
 /// Options of XAUTOCLAIM.
 struct xautoclaim_options {
-    std::int64_t count = 100;  ///< the approximate maximum number of entries to claim
+    exact<std::int64_t> count = 100;  ///< the approximate maximum number of entries to claim
 };
 
 /// Assigns pending entries to a consumer, starting at an ID, if their last delivery was at least `min_idle` ago.
 /// Errors: NOGROUP.
 /// Source: https://valkey.io/commands/xautoclaim
 [[nodiscard]] command<claimed_entries> xautoclaim(std::string_view key, std::string_view group,
-                                                  std::string_view consumer, std::chrono::milliseconds min_idle,
+                                                  std::string_view consumer, time_span min_idle,
                                                   std::string_view start = "0-0", xautoclaim_options options = {});
 
 /// XAUTOCLAIM with JUSTID: returns only the IDs, and does not increment the number of deliveries.
 /// Source: https://valkey.io/commands/xautoclaim
 [[nodiscard]] command<claimed_ids> xautoclaim_justid(std::string_view key, std::string_view group,
-                                                     std::string_view consumer, std::chrono::milliseconds min_idle,
+                                                     std::string_view consumer, time_span min_idle,
                                                      std::string_view start = "0-0", xautoclaim_options options = {});
 
 /// The pending entries of a group: delivered, but not acknowledged.
@@ -251,8 +253,8 @@ struct pending_entry {
 
 /// Options of the extended form of XPENDING.
 struct xpending_options {
-    std::chrono::milliseconds min_idle{0};  ///< only entries whose last delivery was at least this long ago
-    std::string_view consumer = {};         ///< only entries of this consumer; empty: of all consumers
+    time_span min_idle = {};         ///< only entries whose last delivery was at least this long ago
+    std::string_view consumer = {};  ///< only entries of this consumer; empty: of all consumers
 };
 
 /// Returns a summary of a group's pending entries. Errors: NOGROUP.
@@ -264,13 +266,13 @@ struct xpending_options {
 /// Source: https://valkey.io/commands/xpending
 [[nodiscard]] command<std::vector<pending_entry>> xpending(std::string_view key, std::string_view group,
                                                            std::string_view from, std::string_view to,
-                                                           std::int64_t count, xpending_options options = {});
+                                                           upper_limit<> count, xpending_options options = {});
 
 /// Options of XGROUP CREATE.
 struct xgroup_create_options {
-    bool create_stream = false;                     ///< create an empty stream if it does not exist
-    std::optional<std::int64_t> entries_read = {};  ///< the number of entries that the group has read, from which the
-                                                    ///< server computes its lag
+    bool create_stream = false;                            ///< create an empty stream if it does not exist
+    std::optional<exact<std::int64_t>> entries_read = {};  ///< the number of entries that the group has read, from
+                                                           ///< which the server computes its lag
 };
 
 /// Creates a group that receives the entries after an ID: "0" for all, "$" for new ones. Errors: BUSYGROUP if the group
@@ -296,7 +298,7 @@ struct xgroup_create_options {
 
 /// Options of XGROUP SETID.
 struct xgroup_setid_options {
-    std::optional<std::int64_t> entries_read = {};  ///< as for xgroup_create
+    std::optional<exact<std::int64_t>> entries_read = {};  ///< as for xgroup_create
 };
 
 /// Sets the last delivered ID of a group, so that it receives the entries after that ID. Errors: NOGROUP.
@@ -383,7 +385,7 @@ struct stream_details {
 /// Options of XINFO STREAM FULL.
 struct xinfo_stream_full_options {
     /// The maximum number of entries, and of pending entries in each list; nullopt: all.
-    std::optional<std::int64_t> count = 10;
+    std::optional<upper_limit<>> count = 10;
 };
 
 /// Returns information about a stream. Errors: ERR if the key does not exist.

@@ -15,7 +15,9 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/commands/set_if.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 #include <valkeyxx/unix_time.hpp>
 
 namespace valkeyxx::commands {
@@ -28,7 +30,7 @@ struct set_options {
     /// Set the value only if the key has this value. Since Valkey 8.1.
     std::optional<std::string_view> if_equal = {};
     /// The time to live, at least 1 ms. By default, the key does not expire.
-    std::optional<std::chrono::milliseconds> expiry = {};
+    std::optional<time_span> expiry = {};
     /// Keep the time to live of an existing key.
     bool keep_ttl = false;
     /// The time at which the key expires, by the server's clock. Rounded down to milliseconds.
@@ -49,7 +51,7 @@ struct set_options {
     return command<bool>{std::in_place, command_id::set, std::array{key, value.text()}, encoded_command::keys::first};
 }
 /// The same with a time to live of at least 1 ms. Example: `set("k", "v", 10s)`
-template <std::convertible_to<std::chrono::milliseconds> Duration>
+template <std::convertible_to<time_span> Duration>
 [[nodiscard]] command<bool> set(std::string_view key, const argument& value,  // a time: in_milliseconds{t}
                                 const Duration& expiry) {
     return set(key, value, set_options{.expiry = expiry});
@@ -79,7 +81,7 @@ void set(std::string_view, const argument&, Number) = delete;  // write the time
 
 /// Returns the value of a key and sets its time to live, at least 1 ms; nullopt if the key does not exist.
 /// Source: https://valkey.io/commands/getex
-[[nodiscard]] command<std::optional<std::string>> getex(std::string_view key, std::chrono::milliseconds expiry);
+[[nodiscard]] command<std::optional<std::string>> getex(std::string_view key, time_span expiry);
 /// The same with the time at which the key expires, by the server's clock. If that time has passed, the key is deleted.
 /// Rounded down to milliseconds.
 /// Source: https://valkey.io/commands/getex
@@ -91,15 +93,15 @@ void set(std::string_view, const argument&, Number) = delete;  // write the time
 /// Returns the bytes of a value from `first` to `last`, inclusive. Negative offsets count from the end: -1 is the last
 /// byte. Offsets beyond the value are limited to it. Empty if the key does not exist.
 /// Source: https://valkey.io/commands/getrange
-[[nodiscard]] command<std::string> getrange(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<std::string> getrange(std::string_view key, exact<std::int64_t> first, upper_limit<> last);
 
 /// Overwrites a part of a value, starting at `offset`, and returns the new length in bytes. Fills a gap with zero
 /// bytes. An empty `text` changes nothing. Errors: ERR if the offset is negative or the value would exceed
 /// proto-max-bulk-len.
 /// Source: https://valkey.io/commands/setrange
-[[nodiscard]] command<std::int64_t> setrange(std::string_view key, std::int64_t offset, std::string_view text);
+[[nodiscard]] command<std::int64_t> setrange(std::string_view key, exact<std::int64_t> offset, std::string_view text);
 template <encoded_type Encoded>
-[[nodiscard]] command<std::int64_t> setrange(std::string_view key, std::int64_t offset, const Encoded& text) {
+[[nodiscard]] command<std::int64_t> setrange(std::string_view key, exact<std::int64_t> offset, const Encoded& text) {
     return setrange(key, offset, argument{text}.text());
 }
 
@@ -131,13 +133,13 @@ template <encoded_type Encoded>
 
 /// As incr, by any number.
 /// Source: https://valkey.io/commands/incrby
-[[nodiscard]] command<std::int64_t> incrby(std::string_view key, std::int64_t summand);
+[[nodiscard]] command<std::int64_t> incrby(std::string_view key, exact<std::int64_t> summand);
 
 /// As incr, for floating-point numbers. Errors: ERR if the value is not a number, or if the result is infinite or not a
 /// number; `unexpected_reply` if the result is stored, but out of the range of a double. `as<std::string>()` returns
 /// it.
 /// Source: https://valkey.io/commands/incrbyfloat
-[[nodiscard]] command<double> incrbyfloat(std::string_view key, double summand);
+[[nodiscard]] command<double> incrbyfloat(std::string_view key, exact<double> summand);
 
 /// Decrements the integer value of a key by one, as incr increments it.
 /// Source: https://valkey.io/commands/decr
@@ -147,7 +149,7 @@ template <encoded_type Encoded>
 
 /// As decr, by any number. Errors: ERR also for the smallest integer, which cannot be negated.
 /// Source: https://valkey.io/commands/decrby
-[[nodiscard]] command<std::int64_t> decrby(std::string_view key, std::int64_t less);
+[[nodiscard]] command<std::int64_t> decrby(std::string_view key, exact<std::int64_t> less);
 
 /// Returns the values of several keys in order; nullopt for each key that does not exist or is not a string. Errors:
 /// `cross_slot` if the keys are in different slots, unless you use across_slots().
@@ -189,7 +191,7 @@ struct msetex_options {
     /// Set the values only if all keys exist, or only if none does.
     set_if condition = set_if::always;
     /// The time to live, at least 1 ms. By default, the keys do not expire.
-    std::optional<std::chrono::milliseconds> expiry = {};
+    std::optional<time_span> expiry = {};
     /// Keep the times to live of existing keys.
     bool keep_ttl = false;
     /// The time at which the keys expire, by the server's clock. Rounded down to milliseconds.
@@ -236,7 +238,7 @@ struct lcs_matches {
 
 /// Options of LCS with IDX.
 struct lcs_idx_options {
-    std::int64_t min_match_length = 0;  ///< omit shorter matches; `length` still includes them
+    exact<std::int64_t> min_match_length = 0;  ///< omit shorter matches; `length` still includes them
 };
 
 /// LCS with IDX and WITHMATCHLEN: returns the positions of the subsequence in both values.
@@ -253,11 +255,11 @@ struct lcs_idx_options {
 
 /// Sets the value of a key and its time to live, at least 1 s. Deprecated: use set with `expiry`.
 /// Source: https://valkey.io/commands/setex
-[[nodiscard]] command<void> setex(std::string_view key, std::chrono::seconds expiry, const argument& value);
+[[nodiscard]] command<void> setex(std::string_view key, time_span expiry, const argument& value);
 
 /// Sets the value of a key and its time to live, at least 1 ms. Deprecated: use set with `expiry`.
 /// Source: https://valkey.io/commands/psetex
-[[nodiscard]] command<void> psetex(std::string_view key, std::chrono::milliseconds expiry, const argument& value);
+[[nodiscard]] command<void> psetex(std::string_view key, time_span expiry, const argument& value);
 
 /// Sets the value of a key and returns the previous one; nullopt if the key did not exist. Deprecated: use set_get.
 /// Source: https://valkey.io/commands/getset
@@ -268,7 +270,7 @@ struct lcs_idx_options {
 
 /// The same as getrange. Deprecated: use getrange.
 /// Source: https://valkey.io/commands/substr
-[[nodiscard]] command<std::string> substr(std::string_view key, std::int64_t first, std::int64_t last);
+[[nodiscard]] command<std::string> substr(std::string_view key, exact<std::int64_t> first, upper_limit<> last);
 
 }  // namespace valkeyxx::commands
 

@@ -6,7 +6,10 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <type_traits>
+#include <vector>
 
+#include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
 
 namespace valkeyxx {
@@ -46,6 +49,34 @@ namespace detail {
 /// false.
 result<std::optional<std::int64_t>> decode_life(reply_view v, bool& exists);
 
+error duration_without_unit();
+
+/// The unit of the durations or times in a type, or void.
+template <class T>
+struct unit_of : std::type_identity<void> {};
+template <class Rep, class Period>
+struct unit_of<std::chrono::duration<Rep, Period>> : std::type_identity<typename Period::type> {};
+template <class Duration>
+struct unit_of<std::chrono::sys_time<Duration>> : unit_of<Duration> {};
+template <class T>
+struct unit_of<std::optional<T>> : unit_of<T> {};
+template <class T>
+struct unit_of<std::vector<T>> : unit_of<T> {};
+template <class T>
+struct unit_of<commands::time_to_live<T>> : unit_of<T> {};
+template <class T>
+struct unit_of<commands::end_of_life<T>> : unit_of<T> {};
+
+template <class T>
+concept has_unit = !std::is_void_v<typename unit_of<T>::type>;
+
+template <has_unit T, has_unit Usual>
+struct reply_check<T, Usual> {
+    static_assert(std::is_same_v<typename unit_of<T>::type, typename unit_of<Usual>::type>,
+                  "this command replies in another unit: leave out as<T>(), and use std::chrono::duration_cast");
+    static void run(const encoded_command& /*sent*/) noexcept {}
+};
+
 }  // namespace detail
 
 /// From a number in the unit of the duration, or -1 or -2.
@@ -80,10 +111,12 @@ struct reply_to<commands::end_of_life<std::chrono::sys_time<Duration>>> {
     }
 };
 
-/// From a number in the unit of the duration.
+/// From an integer reply in the unit of the duration. A stored value does not say its unit, so it is refused: read it
+/// as `in_milliseconds`, or as a number.
 template <class Rep, class Period>
 struct reply_to<std::chrono::duration<Rep, Period>> {
     static result<std::chrono::duration<Rep, Period>> from(reply_view v) {
+        if (v.is_string()) return detail::duration_without_unit();
         auto number = decode<Rep>(v);
         if (!number) return std::move(number).error();
         return std::chrono::duration<Rep, Period>{*number};

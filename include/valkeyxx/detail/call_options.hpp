@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include <valkeyxx/detail/brief_time.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -56,9 +57,7 @@ class call_options {
         return nodes_ == 0 && (flags_ & ~special) == 0;
     }
     /// If has_limit().
-    [[nodiscard]] constexpr std::chrono::milliseconds within() const noexcept {
-        return std::chrono::milliseconds{within_};
-    }
+    [[nodiscard]] constexpr time_span within() const noexcept { return std::chrono::milliseconds{within_}; }
     /// The limit is zero or negative.
     [[nodiscard]] constexpr bool has_no_time() const noexcept { return (flags_ & no_time) != 0; }
     [[nodiscard]] constexpr bool has_reads() const noexcept { return reads() != 0; }

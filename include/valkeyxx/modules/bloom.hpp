@@ -15,16 +15,17 @@
 #include <valkeyxx/argument.hpp>
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
 
 /// The properties of a new filter.
 struct bloom_options {
-    std::int64_t capacity = 100;  ///< the number of items after which it grows
-    double error_rate = 0.01;     ///< the probability of a false positive
+    exact<std::int64_t> capacity = 100;  ///< the number of items after which it grows
+    double error_rate = 0.01;            ///< the probability of a false positive
     /// Each new part is so many times larger than the last. 0: a full filter refuses new items.
-    int expansion = 2;
+    exact<int> expansion = 2;
 };
 
 /// For each item: whether it was added, since the filter did not seem to have it.

@@ -22,6 +22,7 @@
 #include <valkeyxx/commands/set_if.hpp>
 #include <valkeyxx/convert.hpp>
 #include <valkeyxx/detail/hinted_reply.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -65,7 +66,7 @@ encoded_command json_get(std::string_view key, std::optional<std::string_view> p
 encoded_command json_mget(const strings& keys, std::string_view path);
 encoded_command json_numincrby(std::string_view key, std::string_view path, const argument& by);
 encoded_command json_nummultby(std::string_view key, std::string_view path, const argument& by);
-encoded_command json_arrpop(std::string_view key, std::string_view path, std::int64_t index);
+encoded_command json_arrpop(std::string_view key, std::string_view path, exact<std::int64_t> index);
 
 /// The matches in a reply: the elements of an array, or those of the JSON array in a string, whose nodes go to `room`.
 result<reply_view> json_elements(reply_view reply, std::vector<resp::node>& room);
@@ -226,8 +227,8 @@ template <class T = double>
                                                   const std::vector<json_argument>& jsons);
 
 /// Inserts values before an index of arrays. Returns their new lengths.
-[[nodiscard]] command<json_counts> json_arrinsert(std::string_view key, std::string_view path, std::int64_t index,
-                                                  const std::vector<json_argument>& jsons);
+[[nodiscard]] command<json_counts> json_arrinsert(std::string_view key, std::string_view path,
+                                                  exact<std::int64_t> index, const std::vector<json_argument>& jsons);
 
 /// Returns the first index of a value in arrays; -1 where it is missing.
 [[nodiscard]] command<json_counts> json_arrindex(std::string_view key, std::string_view path,
@@ -239,13 +240,13 @@ template <class T = double>
 /// Removes an element from arrays, by default the last. Returns it; nullopt if there is none, or if it is null.
 template <class T = std::string>
 [[nodiscard]] command<json_matches<std::optional<T>>> json_arrpop(std::string_view key, std::string_view path,
-                                                                  std::int64_t index = -1) {
+                                                                  exact<std::int64_t> index = -1) {
     return command<json_matches<std::optional<T>>>{detail::json_arrpop(key, path, index)};
 }
 
 /// Keeps only the elements from `first` to `last` of arrays. Returns their new lengths.
-[[nodiscard]] command<json_counts> json_arrtrim(std::string_view key, std::string_view path, std::int64_t first,
-                                                std::int64_t last);
+[[nodiscard]] command<json_counts> json_arrtrim(std::string_view key, std::string_view path, exact<std::int64_t> first,
+                                                upper_limit<> last);
 
 /// Returns the names of the members of objects. For other values, servers return nullopt or no names.
 [[nodiscard]] command<json_matches<std::optional<std::vector<std::string>>>> json_objkeys(std::string_view key,

@@ -20,8 +20,10 @@
 #include <valkeyxx/commands/sort_order.hpp>
 #include <valkeyxx/convert.hpp>
 #include <valkeyxx/detail/hinted_reply.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/modules/search_index.hpp>  // IWYU pragma: export
 #include <valkeyxx/modules/search_query.hpp>  // IWYU pragma: export
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::search {
 
@@ -34,9 +36,9 @@ struct options {
     /// needs "__v_score" here for `offset`, `limit` and ft_search_keys(). valkey-search 1.2.1 refuses it.
     std::string sort_by{};
     commands::sort_order order = commands::sort_order::ascending;
-    std::int64_t offset = 0;              ///< hits to skip
-    std::optional<std::int64_t> limit{};  ///< hits to return; by default 10, or the count of nearest()
-    std::chrono::milliseconds timeout{};  ///< after which the server gives up; 0: its default
+    exact<std::int64_t> offset = 0;              ///< hits to skip
+    std::optional<exact<std::int64_t>> limit{};  ///< hits to return; by default 10, or the count of nearest()
+    time_span timeout = {};                      ///< after which the server gives up; 0: its default
     /// Fail if a shard fails or the time is up. With false, valkey-search by default returns the hits that it has,
     /// without saying so. For other servers, which refuse the option, set false: see docs/modules.md.
     bool all_shards = true;
@@ -81,7 +83,7 @@ struct search_reading {
 result<search::results<reply_view>> search_hits(reply_view reply, search_reading how, std::vector<resp::node>& room);
 
 /// Says which hit could not be decoded.
-error error_in_hit(std::int64_t nth, const error& why);
+error error_in_hit(std::size_t nth, const error& why);
 
 template <class Document>
 struct hinted_reply<search::results<Document>> {
@@ -95,7 +97,7 @@ struct hinted_reply<search::results<Document>> {
         all.hits.reserve(found->hits.size());
         for (search::hit<reply_view>& hit : found->hits) {
             auto document = decode<Document>(hit.document);
-            if (!document) return error_in_hit(std::ssize(all.hits) + 1, document.error());
+            if (!document) return error_in_hit(all.hits.size() + 1, document.error());
             all.hits.push_back({std::move(hit.key), hit.distance, *std::move(document)});
         }
         return all;

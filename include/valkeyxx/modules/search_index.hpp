@@ -16,6 +16,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx::search {
 
@@ -52,13 +53,13 @@ enum class vector_algorithm : std::uint8_t { hnsw, flat };
 struct vector_field {
     std::string name;
     std::string source{};
-    int dimensions = 0;
+    exact<int> dimensions = 0;
     metric distance = metric::cosine;
     vector_type type = vector_type::float32;
     vector_algorithm algorithm = vector_algorithm::hnsw;
-    int m = 0;                ///< HNSW: links of each vector. Here and below, 0 is the server's default
-    int ef_construction = 0;  ///< HNSW: candidates that are examined for a new vector
-    int ef_runtime = 0;       ///< HNSW: candidates that are examined for a query
+    exact<int> m = 0;                ///< HNSW: links of each vector. Here and below, 0 is the server's default
+    exact<int> ef_construction = 0;  ///< HNSW: candidates that are examined for a new vector
+    exact<int> ef_runtime = 0;       ///< HNSW: candidates that are examined for a query
 };
 
 /// A field that commands::ft_create() indexes. Its kind decides which filters can use it.

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <utility>
 
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::search {
@@ -44,13 +45,13 @@ class filter {
 [[nodiscard]] filter tag(std::string_view field, const strings& any_of);
 
 /// A numeric field is in a range, which includes both ends.
-[[nodiscard]] filter between(std::string_view field, double least, double most);
+[[nodiscard]] filter between(std::string_view field, exact<double> least, upper_limit<double> most);
 /// As between(), with only one end. The range includes it.
-[[nodiscard]] filter at_least(std::string_view field, double least);
-[[nodiscard]] filter at_most(std::string_view field, double most);
+[[nodiscard]] filter at_least(std::string_view field, exact<double> least);
+[[nodiscard]] filter at_most(std::string_view field, upper_limit<double> most);
 /// The same, but the range does not include the bound.
-[[nodiscard]] filter above(std::string_view field, double bound);
-[[nodiscard]] filter below(std::string_view field, double bound);
+[[nodiscard]] filter above(std::string_view field, exact<double> bound);
+[[nodiscard]] filter below(std::string_view field, exact<double> bound);
 
 /// A text field has all words of the text; an empty `field` means any text field. ASCII punctuation other than `_`
 /// and the backtick only separates words. The stop words of the index, such as "the", do not count. A text with only
@@ -74,15 +75,15 @@ struct query {
     filter among;
     std::string vector_field;  ///< empty: all documents of the filter
     std::string vector;        ///< from vector_bytes()
-    std::int64_t count = 0;
-    int ef_runtime = 0;  ///< how many candidates an HNSW index examines; 0: as the index says
+    exact<std::int64_t> count = 0;
+    exact<int> ef_runtime = 0;  ///< how many candidates an HNSW index examines; 0: as the index says
 };
 
 /// The `count` documents whose vectors are nearest to this one, among those that match the filter. The type of the
 /// numbers must be that of the field.
-[[nodiscard]] query nearest(std::string_view field, std::span<const float> vector, std::int64_t count,
+[[nodiscard]] query nearest(std::string_view field, std::span<const float> vector, exact<std::int64_t> count,
                             filter among = {});
-[[nodiscard]] query nearest(std::string_view field, std::span<const double> vector, std::int64_t count,
+[[nodiscard]] query nearest(std::string_view field, std::span<const double> vector, exact<std::int64_t> count,
                             filter among = {});
 
 }  // namespace valkeyxx::search

@@ -18,6 +18,7 @@
 #include <valkeyxx/argument.hpp>
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/exact.hpp>
 
 namespace valkeyxx::commands {
 
@@ -28,10 +29,10 @@ enum class vector_quantization : std::uint8_t { int8, binary, none };
 struct vadd_options {
     std::string attributes{};  ///< a JSON object, for filters
     vector_quantization quantization = vector_quantization::int8;
-    int reduce_to = 0;  ///< fewer dimensions, by a random projection
-    int m = 0;          ///< links of each element
-    int ef = 0;         ///< candidates that are examined for these links
-    bool cas = false;   ///< the server examines them in another thread
+    exact<int> reduce_to = 0;  ///< fewer dimensions, by a random projection
+    exact<int> m = 0;          ///< links of each element
+    exact<int> ef = 0;         ///< candidates that are examined for these links
+    bool cas = false;          ///< the server examines them in another thread
 };
 
 /// A condition on the attributes of elements, in which each `?` stands for a value that never becomes syntax.
@@ -55,11 +56,11 @@ class vector_filter {
 };
 
 struct vsim_options {
-    std::int64_t count = 10;
+    exact<std::int64_t> count = 10;
     vector_filter filter{};
-    int ef = 0;          ///< candidates that are examined; 0: the server's default
-    int filter_ef = 0;   ///< candidates on which the filter is tried; 0: the server's default
-    bool exact = false;  ///< compares with every element
+    exact<int> ef = 0;         ///< candidates that are examined; 0: the server's default
+    exact<int> filter_ef = 0;  ///< candidates on which the filter is tried; 0: the server's default
+    bool exact = false;        ///< compares with every element
 };
 
 /// An element that vsim() has found.
@@ -139,7 +140,7 @@ template <class T = std::string>
 [[nodiscard]] command<std::int64_t> vdim(std::string_view key);
 
 /// Returns up to `count` different elements at random. With a negative count, that many, which may repeat.
-[[nodiscard]] command<std::vector<std::string>> vrandmember(std::string_view key, std::int64_t count);
+[[nodiscard]] command<std::vector<std::string>> vrandmember(std::string_view key, exact<std::int64_t> count);
 
 /// Returns nullopt if the key does not exist.
 [[nodiscard]] command<std::optional<vector_set_info>> vinfo(std::string_view key);

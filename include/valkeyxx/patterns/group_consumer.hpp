@@ -18,9 +18,11 @@
 
 #include <valkeyxx/cancel.hpp>
 #include <valkeyxx/codec.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/patterns/detail/user_function.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/strings.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -59,24 +61,24 @@ struct job {
 /// Options of a `group_consumer`. The consumers of a group may differ in them.
 struct consumer_options {
     /// How many jobs run at once, over all streams: 1 to 1,000.
-    int concurrency = 1;
+    exact<int> concurrency = 1;
     /// Others take over the entries of a consumer that has been silent for so long. Jobs may take longer.
-    std::chrono::milliseconds lease{30'000};
+    time_span lease = std::chrono::seconds{30};
     /// After so many attempts that have failed, or whose consumer has died, an entry becomes a dead letter.
-    int max_attempts = 10;
+    exact<int> max_attempts = 10;
     /// The pause after the first failure. It doubles with each further one, up to `max_retry_pause`.
-    std::chrono::milliseconds retry_pause{1000};
-    std::chrono::milliseconds max_retry_pause{300'000};
+    time_span retry_pause = std::chrono::seconds{1};
+    time_span max_retry_pause = std::chrono::minutes{5};
     /// A job that takes longer is interrupted, and its lease is not renewed any more. 0: no limit.
-    std::chrono::milliseconds job_timeout{0};
+    time_span job_timeout = {};
     /// Deletes entries that are done or dead. Only for streams that no other group reads.
     bool delete_finished = false;
     /// How often the consumer looks for entries whose lease or pause has ended. New entries wake it at once.
-    std::chrono::milliseconds check_interval{1000};
+    time_span check_interval = std::chrono::seconds{1};
     /// The limit for each of its commands. A shard that goes down delays the streams of others once, for so long.
-    std::chrono::milliseconds timeout{2000};
+    time_span timeout = std::chrono::seconds{2};
     /// When it stops, it waits so long after its last job for servers to take the acknowledgements.
-    std::chrono::milliseconds stop_timeout{1000};
+    time_span stop_timeout = std::chrono::seconds{1};
     /// Part of its name in XINFO CONSUMERS, such as the host name. Need not be unique.
     std::string label = {};
     /// Gets what the consumer copes with: failed commands, failed jobs, lost leases, deleted entries and streams. May

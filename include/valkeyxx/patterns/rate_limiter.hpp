@@ -14,8 +14,10 @@
 #include <utility>
 
 #include <valkeyxx/detail/movable_state.hpp>
+#include <valkeyxx/exact.hpp>
 #include <valkeyxx/patterns/detail/operation.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
@@ -28,27 +30,27 @@ enum class outage_policy : std::uint8_t { refuse, allow };
 /// In any time `t`, a subject gets at most `burst + limit * t / period` tokens.
 struct rate_limiter_options {
     /// The tokens that a subject gains in each period, evenly over time. 1 to 10^12.
-    std::int64_t limit = 0;
+    exact<std::int64_t> limit = 0;
     /// Up to 10 years.
-    std::chrono::milliseconds period = std::chrono::seconds{1};
+    time_span period = std::chrono::seconds{1};
     /// The tokens that a subject starts with, and the most that it can save. Up to 10^12; 0: as many as `limit`.
-    std::int64_t burst = 0;
+    exact<std::int64_t> burst = 0;
     outage_policy when_down = outage_policy::refuse;
     /// How long a call waits for the server before `when_down` decides, instead of `config::command_timeout`. The
     /// default outlasts an ordinary planned failover.
-    std::chrono::milliseconds timeout = std::chrono::seconds{5};
+    time_span timeout = std::chrono::seconds{5};
     /// So many replicas (at most 30) must have a request before it is allowed. If these are all replicas of the
     /// shard, a failover forgets nothing. 0: `config::confirmed_by`.
-    int confirmed_by = 0;
+    exact<int> confirmed_by = 0;
     /// How long the server remembers a `rate_request::id`; at least twice `timeout` in any case.
-    std::chrono::milliseconds remember_ids_for = std::chrono::minutes{1};
+    time_span remember_ids_for = std::chrono::minutes{1};
 };
 
 /// What a call of rate_limiter::take() asks for.
 struct rate_request {
     /// The tokens to take, all or none: 0 to `burst`. With 0, the call only reports what remains, and waits for no
     /// replicas.
-    std::int64_t cost = 1;
+    exact<std::int64_t> cost = 1;
     /// For a request that you may repeat, in any process: if the subject was allowed one with this ID and cost, it is
     /// allowed again and not counted. So do not let those whom you limit choose it. The call copies it.
     std::string_view id = {};

@@ -13,12 +13,13 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/structures/members.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx {
 
 struct hash_options {
     /// The key expires after this time. By default, its time to live stays as it is.
-    std::optional<std::chrono::milliseconds> lifetime = {};
+    std::optional<time_span> lifetime = {};
 };
 
 /// The reply of update_hash().

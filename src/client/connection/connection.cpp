@@ -280,7 +280,8 @@ bool connection::has_unusually_little_time(const request& r) const noexcept {
         const request* const other = mux_.owner_at(position);
         if (other == nullptr || other == &r || !takes_room(mux_.kind_at(position))) continue;
         const bool is_part = mux_.kind_at(position) == protocol::entry_kind::plain_part;
-        const auto allowed = is_part ? context_.settings().command_timeout : context_.time_allowed(*other);
+        const auto allowed =
+            is_part ? io::clock::duration{context_.settings().command_timeout} : context_.time_allowed(*other);
         with_more += allowed > twice ? 1 : -1;
     }
     return with_more > 0;

@@ -177,7 +177,8 @@ void single_server_updater::relies_on(routing::node_id node, topology::reliance 
     if (publishes && for_next_message_) {
         // Not before this call: a synchronous client would not hear the answers before its next one.
         doubt(*std::exchange(for_next_message_, std::nullopt));
-        if (search_.is_running()) hold(engine_.is_synchronous() ? patience() : engine_.settings().suspect_after);
+        if (search_.is_running())
+            hold(engine_.is_synchronous() ? patience() : io::clock::duration{engine_.settings().suspect_after});
     } else if (pace_->takes(how, now)) {
         check(node, how);
     }
@@ -247,7 +248,7 @@ void single_server_updater::ask(std::span<const search::address> all) {
         q.at = at;
         q.query.emplace(engine_, node, std::move(what),
                         [this, &q](const result<reply_view>& answer) { answered(q, answer); });
-        q.query->ask(now + patience() + (is_present ? io::clock::duration{} : engine_.settings().connect_timeout));
+        q.query->ask(now + patience() + (is_present ? time_span{} : engine_.settings().connect_timeout));
     }
 }
 

@@ -110,7 +110,7 @@ encoded_command json_nummultby(std::string_view key, std::string_view path, cons
     return at_path(module_id("JSON.NUMMULTBY"), key, path, by).encoded();
 }
 
-encoded_command json_arrpop(std::string_view key, std::string_view path, std::int64_t index) {
+encoded_command json_arrpop(std::string_view key, std::string_view path, exact<std::int64_t> index) {
     return at_path(module_id("JSON.ARRPOP"), key, path, index).encoded();
 }
 
@@ -203,7 +203,7 @@ command<json_counts> json_arrappend(std::string_view key, std::string_view path,
     return at_path(module_id("JSON.ARRAPPEND"), key, path, texts_of(jsons));
 }
 
-command<json_counts> json_arrinsert(std::string_view key, std::string_view path, std::int64_t index,
+command<json_counts> json_arrinsert(std::string_view key, std::string_view path, exact<std::int64_t> index,
                                     const std::vector<json_argument>& jsons) {
     return at_path(module_id("JSON.ARRINSERT"), key, path, index, texts_of(jsons));
 }
@@ -216,7 +216,8 @@ command<json_counts> json_arrlen(std::string_view key, std::string_view path) {
     return at_path(module_id("JSON.ARRLEN"), key, path);
 }
 
-command<json_counts> json_arrtrim(std::string_view key, std::string_view path, std::int64_t first, std::int64_t last) {
+command<json_counts> json_arrtrim(std::string_view key, std::string_view path, exact<std::int64_t> first,
+                                  upper_limit<> last) {
     return at_path(module_id("JSON.ARRTRIM"), key, path, first, last);
 }
 

@@ -144,7 +144,7 @@ void name_as_members(reply_view fields, std::vector<resp::node>& room) {
 encoded_command detail::ft_search(std::string_view index, const search::query& what, const search::options& how,
                                   bool only_keys) {
     const bool by_vector = !what.vector_field.empty();
-    const std::int64_t limit = how.limit.value_or(by_vector ? what.count : 10);
+    const std::int64_t limit = how.limit.value_or(by_vector ? std::int64_t{what.count} : 10);
     if (how.offset < 0 || limit < 0 || how.timeout.count() < 0) {
         refuse("the offset, limit and timeout of a search must not be negative");
     }
@@ -169,7 +169,7 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
         args << "SORTBY" << how.sort_by << (how.order == commands::sort_order::descending ? "DESC" : "ASC");
     }
     args << "LIMIT" << how.offset << limit;
-    add_if_set(args, "TIMEOUT", how.timeout.count());
+    add_if_set(args, "TIMEOUT", detail::milliseconds_of(how.timeout));
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
     args.when(how.all_shards, "ALLSHARDS");  // last: see routing/retry/all_shards_option.hpp
     encoded_command request = by_first(module_id("FT.SEARCH"), args).encoded();
@@ -205,7 +205,7 @@ result<search::results<reply_view>> detail::search_hits(reply_view reply, search
     return all;
 }
 
-error detail::error_in_hit(std::int64_t nth, const error& why) {
+error detail::error_in_hit(std::size_t nth, const error& why) {
     return error{why.which(), "hit " + std::to_string(nth) + ": " + why.text()};
 }
 

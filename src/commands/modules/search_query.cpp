@@ -148,24 +148,24 @@ filter tag(std::string_view field, const strings& any_of) {
     return filter::of_syntax(selector(field) + '{' + joined(tags, "|") + '}');
 }
 
-filter between(std::string_view field, double least, double most) {
+filter between(std::string_view field, exact<double> least, upper_limit<double> most) {
     if (least > most) return at_least(field, least) && at_most(field, most);  // servers refuse it as one range
     return range_filter(field, bound_text(least), bound_text(most));
 }
 
-filter at_least(std::string_view field, double least) {
+filter at_least(std::string_view field, exact<double> least) {
     return between(field, least, unbounded);
 }
 
-filter at_most(std::string_view field, double most) {
+filter at_most(std::string_view field, upper_limit<double> most) {
     return between(field, -unbounded, most);
 }
 
-filter above(std::string_view field, double bound) {
+filter above(std::string_view field, exact<double> bound) {
     return range_filter(field, '(' + bound_text(bound), "+inf");
 }
 
-filter below(std::string_view field, double bound) {
+filter below(std::string_view field, exact<double> bound) {
     return range_filter(field, "-inf", '(' + bound_text(bound));
 }
 
@@ -196,11 +196,11 @@ std::string vector_bytes(std::span<const double> vector) {
     return little_endian(vector);
 }
 
-query nearest(std::string_view field, std::span<const float> vector, std::int64_t count, filter among) {
+query nearest(std::string_view field, std::span<const float> vector, exact<std::int64_t> count, filter among) {
     return vector_query(field, vector_bytes(vector), count, std::move(among));
 }
 
-query nearest(std::string_view field, std::span<const double> vector, std::int64_t count, filter among) {
+query nearest(std::string_view field, std::span<const double> vector, exact<std::int64_t> count, filter among) {
     return vector_query(field, vector_bytes(vector), count, std::move(among));
 }
 

@@ -114,7 +114,7 @@ command<std::int64_t> vdim(std::string_view key) {
     return command<std::int64_t>{std::in_place, module_id("VDIM"), key};
 }
 
-command<std::vector<std::string>> vrandmember(std::string_view key, std::int64_t count) {
+command<std::vector<std::string>> vrandmember(std::string_view key, exact<std::int64_t> count) {
     return by_first<std::vector<std::string>>(module_id("VRANDMEMBER"), arguments{key, count});
 }
 

@@ -160,15 +160,16 @@ auto blocking_call::send(time_point now, const time_limit& limit) -> attempt {
         goes_on_from_ = reply_due_ - time / 10;  // the clocks of client and server may run at different speeds
     }
     auto words = with_ids();
-    const bool as_written = time == whole_ && words[time_at_] != "0.001";  // see time_text()
+    const bool as_written = time == whole_ && time != shortest_block;  // see time_text()
     const std::string text = as_written ? std::string{} : time_text(time);
     if (!as_written) words[time_at_] = text;
     // The PING leaves half of the margin for a command that was late, and half for itself.
-    const bool is_urgent = time <= fitting && fitting - time < servers_delay;
+    const bool is_urgent = whole_ == shortest_block || (time <= fitting && fitting - time < servers_delay);
+    const auto slack = whole_ == shortest_block ? least_slack : margin(limit.deadline);
     return {.questions = {},
             .command = request_from(words),
             .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time},
-            .wake_at = is_urgent ? std::optional{now + time + margin(limit.deadline) / 2} : std::nullopt};
+            .wake_at = is_urgent ? std::optional{now + time + slack / 2} : std::nullopt};
 }
 
 auto blocking_call::poll() -> attempt {
@@ -201,7 +202,7 @@ reply_view blocking_call::result_in(reply_view reply, std::vector<resp::node>& r
 
 std::string blocking_call::time_text(milliseconds time) const {
     if (!in_seconds_) return std::to_string(time.count());
-    if (time.count() == 1) return "0.0011";  // some servers round 0.001 down to 0, which means for ever
+    if (time == shortest_block) return "0.0011";  // some servers round 0.001 down to 0, which means for ever
     const std::string seconds = std::to_string(time.count() / 1000);
     const auto rest = time.count() % 1000;
     return rest == 0 ? seconds : seconds + '.' + std::to_string(1000 + rest).substr(1);

@@ -45,8 +45,8 @@ class blocking_call {
         std::vector<std::string> questions;  ///< to send before the command; their replies are for answered()
         std::string command;
         std::optional<milliseconds> blocks_for;  ///< nullopt: without limit
-        /// Set if its time ends shortly before the deadline. An idle server notices that up to 100 ms late, unless a
-        /// command arrives. So a PING has to follow at this time.
+        /// Set if its time ends shortly before the deadline, or the caller does not want to wait. An idle server
+        /// notices the end up to 100 ms late, unless a command arrives. So a PING has to follow at this time.
         std::optional<time_point> wake_at = {};
     };
     struct time_limit {

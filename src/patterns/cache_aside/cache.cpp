@@ -31,9 +31,7 @@ result<void> deliver(const detail::cache_query& query, const cached_text& text) 
 }  // namespace
 
 cache::cache(std::shared_ptr<runner> run, cache_aside_options options)
-    : run_{std::move(run)}, options_{std::move(options)} {
-    check_cache(options_);
-}
+    : run_{std::move(run)}, options_{checked(std::move(options))} {}
 
 task<result<void>> cache::get(detail::cache_query query, event stop) {
     ++calls_;

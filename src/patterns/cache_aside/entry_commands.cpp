@@ -79,15 +79,16 @@ return written(1)
 
 }  // namespace
 
-void check_cache(const cache_aside_options& options) {
-    require_time("cache_aside_options::ttl", options.ttl, 1);
-    require_time("cache_aside_options::absent_ttl", options.absent_ttl, 0);
+cache_aside_options checked(cache_aside_options options) {
+    limit_time("cache_aside_options::ttl", options.ttl, 1);
+    limit_time("cache_aside_options::absent_ttl", options.absent_ttl, 0);
     require_range("cache_aside_options::jitter_percent", options.jitter_percent, 0, 99);
-    require_time("cache_aside_options::stale_for", options.stale_for, 0);
+    limit_time("cache_aside_options::stale_for", options.stale_for, 0);
     require_range("cache_aside_options::confirmed_by", options.confirmed_by, 0, 30);
-    require_time("cache_aside_options::load_lease", options.load_lease, 1);
-    require_time("cache_aside_options::timeout", options.timeout, 1);
-    require_time("cache_aside_options::invalidation_timeout", options.invalidation_timeout, 1);
+    limit_time("cache_aside_options::load_lease", options.load_lease, 1);
+    limit_time("cache_aside_options::timeout", options.timeout, 1);
+    limit_time("cache_aside_options::invalidation_timeout", options.invalidation_timeout, 1);
+    return options;
 }
 
 std::chrono::milliseconds fresh_time(bool is_absent, const cache_aside_options& options, base::random& dice) {

@@ -22,7 +22,7 @@ using detail::cached_text;
 enum class freshness { missing = 0, stale = 1, fresh = 2 };
 
 /// Throws `exception` with `invalid_argument`.
-void check_cache(const cache_aside_options& options);
+[[nodiscard]] cache_aside_options checked(cache_aside_options options);
 /// How long a value is fresh; 0 if it is not to be stored.
 [[nodiscard]] std::chrono::milliseconds fresh_time(bool is_absent, const cache_aside_options& options,
                                                    base::random& dice);

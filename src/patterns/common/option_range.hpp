@@ -1,11 +1,13 @@
 // Checks that an option is in its range. Each function throws `exception` with `invalid_argument` if not.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <string>
 
 #include <valkeyxx/error.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::patterns {
 
@@ -18,11 +20,14 @@ inline void require_range(const std::string& name, std::int64_t number, std::int
                                                           std::to_string(least) + " to " + std::to_string(most));
 }
 
-/// With the upper limit, sums of such times fit into a clock's nanoseconds and into the numbers of Lua.
-inline void require_time(const std::string& name, std::chrono::milliseconds time, int least_ms) {
-    require_option(time.count() >= least_ms && time <= std::chrono::years{10},
-                   name + " is " + std::to_string(time.count()) + " ms, but must be from " + std::to_string(least_ms) +
-                       " ms to 10 years");
+/// Stands for "for ever". Sums of such times fit into a clock's nanoseconds and into the numbers of Lua.
+inline constexpr time_span longest_option = std::chrono::years{10};
+
+/// Shortens a time that is longer than `longest_option`.
+inline void limit_time(const std::string& name, time_span& time, int least_ms) {
+    require_option(time.count() >= least_ms, name + " is " + std::to_string(time.count()) +
+                                                 " ms, but must be at least " + std::to_string(least_ms) + " ms");
+    time = std::min(time, longest_option);
 }
 
 }  // namespace valkeyxx::patterns

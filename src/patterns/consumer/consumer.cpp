@@ -9,9 +9,9 @@ namespace valkeyxx::patterns::consuming {
 
 consumer::consumer(std::shared_ptr<runner> run, const strings& streams, const std::string& group,
                    consumer_options options)
-    : state_{std::move(run), std::move(options)}, jobs_{streams.size(), state_.options} {
+    : state_{std::move(run), checked(std::move(options))}, jobs_{streams.size(), state_.options} {
     const std::vector<std::string> keys(streams.view().begin(), streams.view().end());
-    check_consumer(keys, group, state_.options);
+    check_consumer(keys, group);
     const std::string token = random_token();
     for (const std::string& stream : keys) streams_.emplace_back(stream, group, state_.options, token);
     for (std::size_t i = 0; i < streams_.size(); ++i) {

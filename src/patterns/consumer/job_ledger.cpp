@@ -8,26 +8,30 @@
 
 namespace valkeyxx::patterns::consuming {
 
-void check_consumer(std::vector<std::string> streams, const std::string& group, const consumer_options& options) {
+void check_consumer(std::vector<std::string> streams, const std::string& group) {
     require_range("the number of streams", static_cast<int>(streams.size()), 1, 100);
     std::sort(streams.begin(), streams.end());
     require_option(std::adjacent_find(streams.begin(), streams.end()) == streams.end(),
                    "a consumer must name each stream only once");
     require_option(!group.empty(), "the name of a consumer group must not be empty");
-    require_range("consumer_options::concurrency", options.concurrency, 1, 1000);
-    require_range("consumer_options::max_attempts", options.max_attempts, 1, std::numeric_limits<int>::max());
-    require_time("consumer_options::lease", options.lease, 10);
-    require_time("consumer_options::retry_pause", options.retry_pause, 0);
-    require_time("consumer_options::max_retry_pause", options.max_retry_pause, 0);
-    require_option(options.retry_pause <= options.max_retry_pause,
-                   "consumer_options::retry_pause must not be longer than max_retry_pause");
-    require_time("consumer_options::job_timeout", options.job_timeout, 0);
-    require_time("consumer_options::check_interval", options.check_interval, 1);
-    require_time("consumer_options::timeout", options.timeout, 1);
-    require_time("consumer_options::stop_timeout", options.stop_timeout, 1);
 }
 
-std::chrono::milliseconds pause_after(std::int64_t attempt, const consumer_options& options) noexcept {
+consumer_options checked(consumer_options options) {
+    require_range("consumer_options::concurrency", options.concurrency, 1, 1000);
+    require_range("consumer_options::max_attempts", options.max_attempts, 1, std::numeric_limits<int>::max());
+    limit_time("consumer_options::lease", options.lease, 10);
+    limit_time("consumer_options::retry_pause", options.retry_pause, 0);
+    limit_time("consumer_options::max_retry_pause", options.max_retry_pause, 0);
+    require_option(options.retry_pause <= options.max_retry_pause,
+                   "consumer_options::retry_pause must not be longer than max_retry_pause");
+    limit_time("consumer_options::job_timeout", options.job_timeout, 0);
+    limit_time("consumer_options::check_interval", options.check_interval, 1);
+    limit_time("consumer_options::timeout", options.timeout, 1);
+    limit_time("consumer_options::stop_timeout", options.stop_timeout, 1);
+    return options;
+}
+
+time_span pause_after(std::int64_t attempt, const consumer_options& options) noexcept {
     auto pause = options.retry_pause;
     for (; attempt > 1 && pause.count() > 0 && pause < options.max_retry_pause; --attempt) pause *= 2;
     return std::min(pause, options.max_retry_pause);

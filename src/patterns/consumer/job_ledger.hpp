@@ -40,11 +40,12 @@ struct held_job {
 };
 using held_jobs = std::vector<std::shared_ptr<held_job>>;
 
-/// Throws `exception` with `invalid_argument`.
-void check_consumer(std::vector<std::string> streams, const std::string& group, const consumer_options& options);
+/// Both throw `exception` with `invalid_argument`.
+void check_consumer(std::vector<std::string> streams, const std::string& group);
+[[nodiscard]] consumer_options checked(consumer_options options);
 
 /// The pause after this attempt has failed.
-[[nodiscard]] std::chrono::milliseconds pause_after(std::int64_t attempt, const consumer_options& options) noexcept;
+[[nodiscard]] time_span pause_after(std::int64_t attempt, const consumer_options& options) noexcept;
 
 /// How many entries one script takes, which blocks the server.
 inline constexpr int largest_batch = 100;

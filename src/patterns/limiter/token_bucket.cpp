@@ -74,9 +74,11 @@ token_bucket::token_bucket(std::string name, const rate_limiter_options& options
     require_range("rate_limiter_options::limit", options.limit, 1, most_tokens);
     require_range("rate_limiter_options::burst", options.burst, 0, most_tokens);
     require_range("rate_limiter_options::confirmed_by", options.confirmed_by, 0, detail::call_options::most_replicas);
-    require_time("rate_limiter_options::period", options.period, 1);
-    require_time("rate_limiter_options::timeout", options.timeout, 1);
-    require_time("rate_limiter_options::remember_ids_for", options.remember_ids_for, 0);
+    // A shorter period would allow more requests.
+    require_option(options.period <= longest_option, "rate_limiter_options::period is more than 10 years");
+    limit_time("rate_limiter_options::period", options_.period, 1);
+    limit_time("rate_limiter_options::timeout", options_.timeout, 1);
+    limit_time("rate_limiter_options::remember_ids_for", options_.remember_ids_for, 0);
     if (options.burst == 0) options_.burst = options.limit;
     tag_ = '@' + std::to_string(options_.limit) + '/' + std::to_string(options_.period.count()) + '/' +
            std::to_string(options_.burst);
@@ -93,7 +95,7 @@ result<command<token_bucket::reply>> token_bucket::take(std::string_view subject
     const std::string id = is_named ? ("id:" + std::to_string(request.cost) + ':').append(request.id)
                                     : "call:" + random_token().substr(0, 16);
     const milliseconds remembered =
-        std::max(2 * options_.timeout, is_named ? options_.remember_ids_for : milliseconds{0});
+        std::max<time_span>(2 * options_.timeout, is_named ? options_.remember_ids_for : time_span{});
     encoded_command call = take_script()
                                .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id,
                                      remembered.count(), tag_)
@@ -101,7 +103,7 @@ result<command<token_bucket::reply>> token_bucket::take(std::string_view subject
     call.allow_repeat();
     return for_pattern(command<reply>{std::move(call)})
         .within(options_.timeout)
-        .confirmed_by(request.cost == 0 ? 0 : options_.confirmed_by);
+        .confirmed_by(request.cost == 0 ? 0 : int{options_.confirmed_by});
 }
 
 result<rate_decision> token_bucket::decide(const result<reply>& answer, outage_policy when_down) {

@@ -74,7 +74,7 @@ bool lock::try_acquire() {
     return state_->kept()->try_acquire(detail::event::never()).get().value();
 }
 
-bool lock::acquire(std::chrono::milliseconds patience) {
+bool lock::acquire(time_span patience) {
     return state_->kept()->acquire(patience, detail::event::never()).get().value();
 }
 
@@ -82,11 +82,11 @@ result<void> lock::release() {
     return state_ ? state_->kept()->release(detail::event::never()).get() : detail::moved_from();
 }
 
-result<void> lock::extend(std::chrono::milliseconds lease) {
+result<void> lock::extend(time_span lease) {
     return state_ ? state_->kept()->extend(lease, detail::event::never()).get() : detail::moved_from();
 }
 
-result<void> lock::prolong(std::chrono::milliseconds more) {
+result<void> lock::prolong(time_span more) {
     return state_ ? state_->kept()->prolong(more, detail::event::never()).get() : detail::moved_from();
 }
 

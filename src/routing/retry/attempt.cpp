@@ -13,7 +13,7 @@ duration pause_before(int retry, duration last, duration longest, const retry_po
     if (policy.pause_before == nullptr) {
         return pause_after(retry, last, policy.first_delay, longest, policy.pauses, dice);
     }
-    return std::clamp<std::chrono::milliseconds>((*policy.pause_before)(retry), 1ms, 24h);
+    return std::clamp<time_span>((*policy.pause_before)(retry), 1ms, 24h);
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ struct retry_policy {
     retry_on retries = retry_on::usual;  ///< the failures after which the command is retried
     retry_pauses pauses = retry_pauses::spread;
     /// Returns the pause before a retry, instead of the settings above; nullptr: not set.
-    const std::function<std::chrono::milliseconds(int retry)>* pause_before = nullptr;
+    const std::function<time_span(int retry)>* pause_before = nullptr;
     read_from reads = read_from::primary;  ///< which nodes answer reads
     bool one_server = false;               ///< not a cluster: MOVED and ASK are not followed
     bool follow_redirect = false;          ///< follow REDIRECT: no other node can name the primary

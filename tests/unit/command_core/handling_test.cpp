@@ -58,11 +58,24 @@ TEST(handling, there_is_none_if_a_name_only_reads_like_an_option_or_the_server_w
     EXPECT_EQ(blocks({"XREAD", "BLOCK", "soon", "STREAMS", "x", "$"}), std::nullopt);
     EXPECT_EQ(blocks({"XREAD", "BLOCK", "0", "x", "$"}), std::nullopt);
     EXPECT_EQ(blocks({"XREAD", "COUNT", "1", "BLOCK"}), std::nullopt);
-    EXPECT_EQ(blocks({"BLPOP", "a", "-1"}), std::nullopt);
+    EXPECT_EQ(blocks({"BLPOP", "a", "--1"}), std::nullopt);
+    EXPECT_EQ(blocks({"BLPOP", "a", "0x"}), std::nullopt);
     EXPECT_EQ(blocks({"BLPOP", "a", "nan"}), std::nullopt);
     EXPECT_EQ(blocks({"BLPOP", "a"}), std::nullopt);
     EXPECT_EQ(blocks({"BLPOP", "a", "1e300"}), for_ever);
     EXPECT_EQ(blocks({"GET", "a"}), std::nullopt);
+}
+
+TEST(handling, time_to_wait_is_read_as_servers_read_it) {
+    EXPECT_EQ(blocks({"BLPOP", "a", "0x10"}), 16s);
+    EXPECT_EQ(blocks({"BLPOP", "a", "+0X1.8p1"}), 3s);
+    EXPECT_EQ(blocks({"BLPOP", "a", "5."}), 5s);
+    for (const char* const none : {"-0", "0x0", "0e999", "1e400", "Infinity"}) {
+        EXPECT_EQ(blocks({"BLPOP", "a", none}), for_ever) << none;
+    }
+    for (const char* const over : {"-1", "-0.001", "-1e-400", "-0x.001", "-inf", "1e-400", "0.0001"}) {
+        EXPECT_EQ(blocks({"BLPOP", "a", over}), shortest_block) << over;
+    }
 }
 
 TEST(handling, is_ordinary_for_what_neither_waits_nor_changes_anything) {

@@ -104,15 +104,15 @@ TEST(job_ledger, pauses_double_up_to_their_limit) {
 }
 
 TEST(job_ledger, options_out_of_range_are_refused) {
-    check_consumer({"a"}, "g", {});
-    EXPECT_THROW(check_consumer({}, "g", {}), exception);
-    EXPECT_THROW(check_consumer({"a", "b", "a"}, "g", {}), exception);
-    EXPECT_THROW(check_consumer({"a"}, "", {}), exception);
-    const std::vector<consumer_options> wrong{{.concurrency = 0},   {.lease = std::chrono::milliseconds::max()},
-                                              {.max_attempts = 0},  {.retry_pause = 1h},
-                                              {.job_timeout = -1s}, {.check_interval = 0s},
-                                              {.timeout = 0s},      {.stop_timeout = 0s}};
-    for (const auto& options : wrong) EXPECT_THROW(check_consumer({"a"}, "g", options), exception);
+    check_consumer({"a"}, "g");
+    EXPECT_EQ(checked({.lease = std::chrono::seconds::max()}).lease, std::chrono::years{10});
+    EXPECT_THROW(check_consumer({}, "g"), exception);
+    EXPECT_THROW(check_consumer({"a", "b", "a"}, "g"), exception);
+    EXPECT_THROW(check_consumer({"a"}, ""), exception);
+    const std::vector<consumer_options> wrong{{.concurrency = 0},  {.lease = 0s},        {.max_attempts = 0},
+                                              {.retry_pause = 1h}, {.job_timeout = -1s}, {.check_interval = 0s},
+                                              {.timeout = 0s},     {.stop_timeout = 0s}};
+    for (const auto& options : wrong) EXPECT_THROW(static_cast<void>(checked(options)), exception);
 }
 
 }  // namespace

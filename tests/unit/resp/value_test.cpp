@@ -58,22 +58,43 @@ TEST(value, reals_come_from_numbers_and_from_strings_that_hold_one) {
     EXPECT_EQ(problem_of(decoded("#t\r\n").view().as_real()), "expected a real number, got a boolean");
 }
 
+value stored(const std::string& text) {
+    return decoded("$" + std::to_string(text.size()) + "\r\n" + text + "\r\n");
+}
+
+TEST(value, an_integer_is_read_from_any_exact_spelling) {
+    for (const char* const text : {"1e+05", "1E5", "1.0E5", "0.1e6", "1000000e-1", "100000.000"}) {
+        EXPECT_EQ(stored(text).view().as_integer().value(), 100'000) << text;
+    }
+    EXPECT_EQ(stored("-1.5e+18").view().as_integer().value(), -1'500'000'000'000'000'000);
+    EXPECT_EQ(stored("1e+19").view().as_unsigned().value(), 10'000'000'000'000'000'000U);
+    for (const char* const text : {"1e-1", "1.5e0", "1.00000000000000000001e5", "1.2345678901234567e+18", "1e19",
+                                   "1e308", "1e999", "1e", "inf"}) {
+        EXPECT_FALSE(stored(text).view().as_integer().has_value()) << text;
+    }
+}
+
+TEST(value, an_integer_loses_no_digits_as_a_real) {
+    for (const char* const text : {"9007199254740993", "-1152921504606846977", "18446744073709551615"}) {
+        EXPECT_TRUE(problem_of(stored(text).view().as_real()).contains("would lose digits")) << text;
+    }
+    EXPECT_EQ(stored("1152921504606846976").view().as_real().value(), 0x1p60);
+    EXPECT_EQ(stored("9223372036854776000").view().as_real().value(), 0x1p63);  // as servers write this score
+}
+
 TEST(value, numbers_out_of_range_are_told_from_other_strings) {
-    const auto string = [](const std::string& text) {
-        return decoded("$" + std::to_string(text.size()) + "\r\n" + text + "\r\n");
-    };
     const std::string out_of_range = "got a bulk string that holds one out of range";
     for (const std::string& large : {"2" + std::string(308, '0'), std::string{"-1e309"}, std::string{"1e-999"}}) {
-        const auto real = string(large).view().as_real();
+        const auto real = stored(large).view().as_real();
         EXPECT_TRUE(real.error() == errc::unexpected_reply);
         EXPECT_EQ(real.error().text(), "expected a real number, " + out_of_range);
     }
-    EXPECT_EQ(problem_of(string("9223372036854775808").view().as_integer()), "expected an integer, " + out_of_range);
-    EXPECT_EQ(problem_of(string("18446744073709551616").view().as_unsigned()),
+    EXPECT_EQ(problem_of(stored("9223372036854775808").view().as_integer()), "expected an integer, " + out_of_range);
+    EXPECT_EQ(problem_of(stored("18446744073709551616").view().as_unsigned()),
               "expected an integer that is not negative, " + out_of_range);
-    EXPECT_EQ(problem_of(string("-1").view().as_unsigned()),
+    EXPECT_EQ(problem_of(stored("-1").view().as_unsigned()),
               "expected an integer that is not negative, got a bulk string that holds none");
-    EXPECT_EQ(problem_of(string("1.5").view().as_integer()), "expected an integer, got a bulk string that holds none");
+    EXPECT_EQ(problem_of(stored("1.5").view().as_integer()), "expected an integer, got a bulk string that holds none");
 }
 
 TEST(value, truth_comes_from_booleans_integers_null_and_ok) {

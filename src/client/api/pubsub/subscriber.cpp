@@ -286,7 +286,7 @@ message subscriber::next() {
     return take_until(io::time_point::max(), false).value();
 }
 
-std::optional<message> subscriber::next(std::chrono::milliseconds timeout) {
+std::optional<message> subscriber::next(time_span timeout) {
     return take_until(base::later(io::clock::now(), timeout), false);
 }
 
@@ -298,7 +298,7 @@ message subscriber::next_message() {
     return take_until(io::time_point::max(), true).value();
 }
 
-std::optional<message> subscriber::next_message(std::chrono::milliseconds timeout) {
+std::optional<message> subscriber::next_message(time_span timeout) {
     return take_until(base::later(io::clock::now(), timeout), true);
 }
 
@@ -306,7 +306,7 @@ std::optional<message> subscriber::try_next_message() {
     return take_until({}, true);
 }
 
-result<std::chrono::microseconds> subscriber::ping(std::chrono::milliseconds timeout) {
+result<std::chrono::microseconds> subscriber::ping(time_span timeout) {
     if (!state_) return detail::moved_from();
     const auto queue = state_.pointer();
     const auto engine = queue->owner();
@@ -321,7 +321,7 @@ result<std::chrono::microseconds> subscriber::ping(std::chrono::milliseconds tim
     return not_in_time(*queue, timeout, "not every connection with subscriptions has answered a PING");
 }
 
-result<void> subscriber::ready(std::chrono::milliseconds timeout) {
+result<void> subscriber::ready(time_span timeout) {
     if (!state_) return detail::moved_from();
     const auto queue = state_.pointer();
     if (const auto e = queue->owner()) {

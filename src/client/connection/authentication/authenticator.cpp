@@ -149,7 +149,7 @@ void authenticator::changed() noexcept {
 }
 
 void authenticator::got(const credentials& c) {
-    constexpr std::chrono::milliseconds longest = 24h * 365 * 10;  // milliseconds::max() would overflow
+    constexpr time_span longest = 24h * 365 * 10;  // milliseconds::max() would overflow
     if (c.renew_after > 0ms) ask_all_by(io::clock::now() + std::min(c.renew_after, longest));
 }
 

@@ -57,7 +57,7 @@ bool liveness_check::is_unchecked(io::time_point now) const noexcept {
     const auto unheard = now - life_.checked_at();
     const int pings = owner_.exclusive() ? 1 : 3;
     return c.ping_interval > 0ms && unheard > pings * c.ping_interval &&
-           unheard > (owner_.exclusive() ? 0ms : c.ping_interval) + 3 * c.suspect_after;
+           unheard > (owner_.exclusive() ? time_span{} : c.ping_interval) + 3 * c.suspect_after;
 }
 
 void liveness_check::set_timer(io::time_point now) noexcept {
@@ -201,7 +201,8 @@ void liveness_check::look_at_queue(io::time_point now) {
     const auto& last = mux_.at_front(mux_.size() - 1);
     const bool has_own_time = last.owner != nullptr && last.kind() != protocol::entry_kind::plain_part &&
                               !owner_.has_unusually_little_time(*last.owner);
-    const auto allowed = has_own_time ? context_.time_allowed(*last.owner) : context_.settings().command_timeout;
+    const auto allowed =
+        has_own_time ? context_.time_allowed(*last.owner) : io::clock::duration{context_.settings().command_timeout};
     if (forecast_.is_too_long(mux_.front(), mux_.next(), allowed, now))
         context_.node_listener().falls_behind(owner_, allowed);
 }

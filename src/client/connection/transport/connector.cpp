@@ -25,7 +25,8 @@ io::tcp_options tcp_options_of(const config& c) noexcept {
     // A server that is busy with a script reads nothing. The connection must last as long as a command may take.
     const auto least = std::min<std::chrono::milliseconds>(c.command_timeout, longest_user_timeout);
     return {.keepalive = c.tcp_keepalive,
-            .user_timeout = c.tcp_user_timeout > 0ms ? std::max(c.tcp_user_timeout, least) : 0ms};
+            .user_timeout =
+                c.tcp_user_timeout > 0ms ? std::max<std::chrono::milliseconds>(c.tcp_user_timeout, least) : 0ms};
 }
 
 }  // namespace
