@@ -38,7 +38,7 @@ void report_failed_contact(observer& to, const endpoint& node, const error& why)
 void replace_wrong_address(config& settings, const named_node& named, const time_limit& limit) {
     if (!named.listed || named.listed->address == named.address || named.listed->address.host.empty()) return;
     const endpoint announced = named.listed->address;
-    const auto wait = std::min(settings.connect_timeout, (limit.left() / 2) + std::chrono::milliseconds{1});
+    const auto wait = std::min<time_span>(settings.connect_timeout, (limit.left() / 2) + std::chrono::milliseconds{1});
     const auto id = node_link{for_first_contact(settings), announced}.run(raw("CLUSTER", "MYID").within(wait));
     if (id && id->text() == named.id) return;
     settings.address_remap = [announced, address = named.address](const endpoint& told) {

@@ -104,8 +104,7 @@ std::string as_whole_number(std::string_view text) {
     const std::string_view fixed = text.substr(0, exponent);
     const auto point = std::min(fixed.find('.'), fixed.size());
     if (exponent == text.size()) {
-        const bool is_whole =
-            point == fixed.size() || fixed.find_first_not_of('0', point + 1) == std::string_view::npos;
+        const bool is_whole = point == fixed.size() || (fixed.ends_with('0') && fixed.find_last_not_of('0') == point);
         return is_whole && is_integer(fixed.substr(0, point)) ? std::string{fixed.substr(0, point)} : std::string{};
     }
     const auto number = parse_real(text);

@@ -128,14 +128,14 @@ TEST(sockets, with_times_that_make_no_sense_are_refused) {
     }
     for (const auto field : {&config::command_timeout, &config::connect_timeout, &config::suspect_after,
                              &config::refresh_interval, &config::ping_interval, &config::subscription_timeout}) {
-        for (const auto wrong : {std::chrono::milliseconds::max(), std::chrono::milliseconds{24h * 366}, -1ms}) {
+        for (const auto wrong : {std::chrono::milliseconds::min(), -1ms}) {
             config settings = config_to(server().port());
             settings.*field = wrong;
             EXPECT_EQ(thrown_by([&] { client{settings}; }), errc::invalid_argument) << wrong.count();
         }
     }
     config longest = config_to(server().port());
-    longest.command_timeout = 24h * 365;
+    longest.command_timeout = longest.connect_timeout = longest.ping_interval = std::chrono::seconds::max();
     client patient{longest};
     EXPECT_EQ(patient.execute(echo("x")), "x");
     EXPECT_EQ(option_of(sockets_to(server().port()).at(0), IPPROTO_TCP, TCP_USER_TIMEOUT), 24 * 3600 * 1000);

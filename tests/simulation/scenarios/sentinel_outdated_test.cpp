@@ -120,7 +120,7 @@ SCENARIO_FOR(first_call_after_a_pause, goes_to_the_known_primary_if_no_sentinel_
     for (const char* const options : {"", "protocol=2", "sentinel_events=no"}) {
         config c = servers.settings(options);
         // The short one ends before a question to a sentinel is given up.
-        for (const auto timeout : {c.command_timeout, 300ms}) {
+        for (const auto timeout : {c.command_timeout, time_span{300ms}}) {
             c.command_timeout = timeout;
             writers.emplace_back(c).execute(get("k"));
             writers.emplace_back(with_shared_link(c)).execute(get("k"));

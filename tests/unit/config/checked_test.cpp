@@ -47,7 +47,7 @@ TEST(checked_config, refuses_values_just_outside_their_limits) {
         [](config& c) { c.framework = "two words"; },
         [](config& c) { c.framework = "caf\xC3\xA9"; },
         [](config& c) { c.command_timeout = 0ms; },
-        [](config& c) { c.command_timeout = 24h * 365 + 1ms; },
+        [](config& c) { c.command_timeout = std::chrono::hours::min(); },
         [](config& c) { c.subscription_timeout = 1ms; },
         [](config& c) { c.sentinel_connect_timeout = -1ms; },
         [](config& c) { c.sentinel_command_timeout = -1ms; },
@@ -149,6 +149,12 @@ TEST(checked_config, treats_unix_sockets_of_replicas_like_those_of_seeds) {
 TEST(checked_config, needs_no_seeds_for_a_link_to_sentinels) {
     EXPECT_EQ(thrown_by([] { return checked(config{}, layout::link); }), std::nullopt);
     EXPECT_EQ(thrown_by([] { return checked(config{}, layout::service); }), errc::invalid_argument);
+}
+
+TEST(checked_config, takes_a_year_for_a_longer_time) {
+    config c = good();
+    c.command_timeout = std::chrono::seconds::max();
+    EXPECT_EQ(checked(c, layout::cluster).command_timeout, 24h * 365);
 }
 
 TEST(checked_config, takes_values_at_their_limits) {

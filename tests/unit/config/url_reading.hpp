@@ -46,7 +46,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             return value;
         } else if constexpr (std::is_enum_v<type>) {
             return std::to_string(static_cast<int>(value));
-        } else if constexpr (std::is_same_v<type, std::chrono::milliseconds>) {
+        } else if constexpr (std::is_same_v<type, time_span>) {
             return std::to_string(value.count()) + " ms";
         } else {
             return std::to_string(value);

@@ -69,7 +69,7 @@ TEST_F(attempt_test, a_wait_never_exceeds_the_longest) {
 }
 
 TEST_F(attempt_test, waits_are_as_long_as_a_function_says) {
-    const std::function<std::chrono::milliseconds(int)> pause = [](int retry) {
+    const std::function<time_span(int)> pause = [](int retry) {
         return retry == 3 ? 0ms : std::chrono::milliseconds{retry * 1000};
     };
     policy.pause_before = &pause;

@@ -74,7 +74,7 @@ TEST(stored_integer, may_have_a_fraction_of_zeros) {
     EXPECT_EQ(from_stored<priority>("-1.0").value(), priority::low);
     EXPECT_THAT(refusal<std::int8_t>("128.0"), HasSubstr("range"));
     EXPECT_THAT(refusal<std::int64_t>("9223372036854775808.0"), HasSubstr("out of range"));
-    for (const auto* text : {"1.5", "1.50", "1.00000000000000000001", "1.", ".0", "1.0.0", "1.23457e+10", "true"}) {
+    for (const auto* text : {"1.5", "1.50", "1.00000000000000000001", "1.", ".0", "1.0.0", "1.23457e+3", "true"}) {
         EXPECT_THAT(refusal<std::int64_t>(text), HasSubstr("an integer")) << text;
     }
 }
