@@ -3,6 +3,7 @@
 # Besides our own functions, these keep their names, since a program may share an io_context with the library:
 #  - the names of types, by which Asio finds its services and handlers catch exceptions;
 #  - the thread's list of running event loops, in which the reactor of one copy looks for the run() of the other.
+#    src/io/call_stack.hpp makes that safe.
 cmake_minimum_required(VERSION 4.4)
 set(shared "^_Z(GV)?Z?NK?8valkeyxx|^_ZTS|10call_stack.*4top_E$|15keyword_tss_ptr.*6value_E$")
 
@@ -21,11 +22,10 @@ if(NOT failed)
   execute_process(ERROR_VARIABLE why RESULT_VARIABLE failed
     COMMAND ${OBJCOPY} --redefine-syms=${ARCHIVE}.renamed --remove-section=.llvm_addrsig ${ARCHIVE} ${ARCHIVE}.new)
 endif()
+file(REMOVE ${ARCHIVE}.renamed)
 if(failed OR why)
-  message(WARNING "valkeyxx could not rename its copy of Boost, so all code in a process with this static library must \
-use the same Boost. Switch off link-time optimization, or set CMAKE_NM and CMAKE_OBJCOPY to programs for the target \
-system. They are ${NM} and ${OBJCOPY}, with the result: ${failed}\n${why}")
-else()
-  file(RENAME ${ARCHIVE}.new ${ARCHIVE})
+  file(REMOVE ${ARCHIVE} ${ARCHIVE}.new)  # it would corrupt the memory of a program with another Boost
+  message(FATAL_ERROR "valkeyxx could not rename its copy of Boost. Set CMAKE_NM and CMAKE_OBJCOPY to programs for the \
+target system, or build the shared library. They are ${NM} and ${OBJCOPY}, with the result: ${failed}\n${why}")
 endif()
-file(REMOVE ${ARCHIVE}.new ${ARCHIVE}.renamed)
+file(RENAME ${ARCHIVE}.new ${ARCHIVE})

@@ -28,6 +28,7 @@ PREFIX = WORK / "installed"
 LAUNCHER = os.environ.get("VALKEYXX_COMPILER_LAUNCHER", "")
 OTHER_BOOST = os.environ.get("OTHER_BOOST")
 OTHER_SETTING = "-DBOOST_ASIO_DISABLE_THREADS"
+OTHER_CACHE = "-DBOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE=16"
 SHARED = [f"-L{BUILT}/src", "-l:libvalkeyxx.so", f"-Wl,-rpath,{BUILT}/src"]
 DEPLOYMENTS = ("server", "cluster", "sentinel", "tls")
 POSIX = ["sys/param.h", "sys/mman.h", "sys/queue.h", "sys/stat.h", "sys/sysmacros.h", "sys/wait.h", "dirent.h",
@@ -156,6 +157,17 @@ class Situations(unittest.TestCase):
 class Quick(Situations):
     def test_the_library_works_beside_an_asio_with_other_settings(self) -> None:
         self.works_beside_asio(OTHER_SETTING)
+        self.works_beside_asio(OTHER_CACHE)
+
+    def test_a_program_uses_the_io_context_of_a_client_with_either_library(self) -> None:
+        """Only <valkeyxx/asio.hpp> shows early enough that the program has the same Asio."""
+        for flags, cache in ((), "no cache"), (("-includevalkeyxx/asio.hpp",), "cache"):
+            for library in static(), SHARED:
+                program = linked("clients_loop", compiled("clients_loop.cpp", *flags), *library)
+                self.assertEqual(run(program, url()), f"dispatched\n{cache}\n")
+
+    def test_an_io_context_with_another_cache_does_not_link(self) -> None:
+        self.does_not_link(compiled("shared_loop.cpp", OTHER_CACHE), "CACHE_SIZE_16")
 
     def test_a_program_shares_its_io_context_with_either_library(self) -> None:
         for library in static(), SHARED:
@@ -173,14 +185,13 @@ class Quick(Situations):
         symbols = run("nm", "--defined-only", next(PREFIX.rglob("libvalkeyxx.a")))
         self.assertEqual(re.findall(r" [TW] (?!_ZZ?NK?8valkeyxx)(\w*asio\w*)\n", symbols), [])
 
-    def test_an_archive_that_cannot_be_renamed_stays_as_it_is(self) -> None:
+    def test_an_archive_that_cannot_be_renamed_fails_the_build(self) -> None:
         source = written("bitcode.cpp", "namespace boost { void function() {} }")
         run("ar", "rcs", "bitcode.a", compiled(source, "-flto", compiler="clang++-22"))
-        before = (WORK / "bitcode.a").read_bytes()
         said = run("cmake", "-DARCHIVE=bitcode.a", "-DNM=nm", "-DOBJCOPY=objcopy", "-DSUFFIX=.ours",
-                   "-P", ROOT / "cmake/rename_boost.cmake")
+                   "-P", ROOT / "cmake/rename_boost.cmake", fails=True)
         self.assertIn("could not rename", said)
-        self.assertEqual((WORK / "bitcode.a").read_bytes(), before)
+        self.assertFalse((WORK / "bitcode.a").exists())
 
     def test_containers_with_another_layout_do_not_link(self) -> None:
         source = written("debug.cpp", includes(["valkeyxx/version.hpp"]) + "int main() {}")
@@ -203,6 +214,12 @@ class Quick(Situations):
             errors = re.findall("error: (.*)", diagnostics(source, f"-std=c++{standard}", fails=True))
             self.assertRegex("\n".join(errors), r"^.*compile this file with -std=c\+\+20.*\n.*stopped, since.*$")
 
+    def test_an_older_gcc_stops_at_one_sentence(self) -> None:
+        source = written("older.cpp", includes(["valkeyxx/valkeyxx.hpp"]))
+        said = diagnostics(source, "-U__clang__", "-U__GNUC__", "-D__GNUC__=12", fails=True)
+        errors = re.findall("error: (.*)", said)
+        self.assertRegex("\n".join(errors), r"^.*needs GCC 16.*\n.*stopped, since.*$")
+
     def test_the_example_for_cxx17(self) -> None:
         configure(ROOT / "examples/cxx17", "cxx17")
         run("cmake", "--build", "cxx17")
@@ -220,9 +237,14 @@ class Long(Situations):
         self.works_beside_asio(f"-I{OTHER_BOOST}")
         self.does_not_link(compiled("shared_loop.cpp", f"-I{OTHER_BOOST}"), "built_with_boost_version")
 
+    def test_the_library_works_beside_an_asio_without_thread_local_variables(self) -> None:
+        self.works_beside_asio("-DBOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION")
+
     def test_an_io_context_or_tokens_with_other_settings_do_not_link(self) -> None:
-        for name in "DISABLE_THREADS", "DISABLE_EPOLL", "ENABLE_HANDLER_TRACKING":
+        for name in ("DISABLE_THREADS", "DISABLE_EPOLL", "ENABLE_HANDLER_TRACKING", "DISABLE_STD_ALIGNED_ALLOC",
+                     "DISABLE_THREAD_KEYWORD_EXTENSION"):
             self.does_not_link(compiled("shared_loop.cpp", f"-DBOOST_ASIO_{name}"), name)
+        self.does_not_link(compiled("shared_loop.cpp", "-DBOOST_ASIO_NO_EXCEPTIONS"), "without_exceptions")
         tokens = written("tokens.cpp", includes(["valkeyxx/asio.hpp"]) + "int main() {}")
         self.does_not_link(compiled(tokens, OTHER_SETTING), "DISABLE_THREADS")
 

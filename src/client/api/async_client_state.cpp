@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/same_asio.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
 
@@ -14,6 +15,7 @@ io::context& of_same_asio(io::context& users) {
                               "your io_context was compiled with other settings than valkeyxx, such as -fno-rtti: "
                               "use the same ones, or leave the io_context out, so that the client has its own"}};
     }
+    base::has_same_asio.store(true, std::memory_order_relaxed);  // or the constructor would not have linked
     return users;
 }
 
