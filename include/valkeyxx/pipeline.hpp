@@ -17,6 +17,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/command_bytes.hpp>
+#include <valkeyxx/detail/command_origins.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
 #include <valkeyxx/detail/hinted_reply.hpp>
 #include <valkeyxx/exact.hpp>
@@ -50,24 +51,29 @@ struct batch_deleter {
 /// others succeed. Executing a pipeline does not change it. It can be executed again, and by several threads at once.
 class pipeline {
   public:
-    /// Identifies a command's result, and its type, in a `pipeline_result`.
+    /// Identifies a command's result, and its type, in a `pipeline_result`. It fits the results of the pipeline or
+    /// transaction that has returned it, and of copies that contain its command. After clear(), it fits only earlier
+    /// results.
     template <class R>
     struct handle {
-        std::size_t index;
+        std::size_t index = 0;
+        std::uint64_t origin = 0;  ///< tells its pipeline from others; only add() sets it
     };
 
     /// Appends a copy of the command, but not of a `borrowed` value.
     template <class R>
     handle<R> add(const command<R>& c) {
+        const handle<R> added{size(), origins_.for_new(size())};
         append(c.encoded());
-        return {entries_.size() - 1};
+        return added;
     }
 
     /// Appends a command that runs on the nodes that `to` selects. The replies of several nodes are combined.
     template <class R>
     handle<R> add(const command<R>& c, target to) {
+        const handle<R> added{size(), origins_.for_new(size())};
         append_for(detail::target_access::for_result<R>(std::move(to)), detail::command_view::of(c.encoded()));
-        return {entries_.size() - 1};
+        return added;
     }
 
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
@@ -133,6 +139,7 @@ class pipeline {
 
     detail::command_bytes bytes_;
     std::vector<entry> entries_;
+    detail::command_origins origins_;
     std::vector<target> targets_;
     std::vector<std::optional<detail::caller_memory>> memory_;  // up to the last command that has some
     std::size_t borrowed_ = 0;                                  // bytes, unless `memory_` is empty
@@ -155,10 +162,12 @@ class [[nodiscard]] pipeline_result {
     [[nodiscard]] std::size_t size() const noexcept { return items_.size(); }
 
     /// The decoded reply of one command, or its error, whose position() is the command's index. With `R` =
-    /// std::string_view it points into this object. If this result has no such command, the error is
-    /// `invalid_argument`.
+    /// std::string_view it points into this object. If this result has no such command, as for a handle of
+    /// another pipeline, the error is `invalid_argument`.
     template <class R>
     [[nodiscard]] result<R> operator[](pipeline::handle<R> h) const {
+        if (h.origin != origins_.of(h.index)) [[unlikely]]
+            return failure(size()).at(h.index);
         return get<R>(h.index);
     }
     template <class R>
@@ -215,6 +224,7 @@ class [[nodiscard]] pipeline_result {
     std::vector<resp::node> nodes_;
     std::vector<item> items_;
     std::vector<error> errors_;
+    detail::command_origins origins_;
     std::vector<detail::reply_hint> hints_;                        // up to the last command that has one
     std::unique_ptr<detail::batch, detail::batch_deleter> batch_;  // the client's state, kept for reuse
 };

@@ -53,8 +53,9 @@ class transaction {
     /// that each retry() allows.
     template <class R>
     pipeline::handle<R> add(const command<R>& c) {
+        const pipeline::handle<R> added{size(), origins_.for_new(size())};
         append(c.encoded());
-        return {entries_.size() - 1};
+        return added;
     }
 
     /// A limit for the time from the call to the result, instead of `config::command_timeout`; see command::within().
@@ -92,6 +93,7 @@ class transaction {
     std::string bytes_;  // from MULTI to EXEC
     command_facts facts_;
     std::vector<entry> entries_;
+    detail::command_origins origins_;
     std::uint32_t sent_ = 0;  // how many of them are sent
     detail::call_options options_;
     bool has_writes_ = false;          // to which config::confirmed_by applies

@@ -12,8 +12,8 @@ const error& pipeline_result::failure(std::size_t index) const noexcept {
     if (index >= items_.size()) {
         static const base::immortal<error> missing{
             base::brief_error(errc::invalid_argument,
-                              "the result has no command at this position: the handle is of another pipeline or "
-                              "transaction, or of an earlier attempt of optimistic()")};
+                              "the result has no such command: the handle is of another pipeline or transaction, from "
+                              "before clear(), or of an earlier attempt of optimistic()")};
         return *missing;
     }
     if (failed(index)) return errors_[items_[index].base];

@@ -30,7 +30,8 @@ std::string_view result_writer::texts_of(reply_view reply) noexcept {
     return {reply.bytes() + first, end - first};
 }
 
-result_writer::result_writer(pipeline_result& into, const pipeline& commands) : result_writer{into, commands.size()} {
+result_writer::result_writer(pipeline_result& into, const pipeline& commands)
+    : result_writer{into, commands.size(), commands.origins_} {
     const auto& all = commands.entries_;
     for (const auto& each : all) {
         if (const auto hint = each.facts.info->hint) [[unlikely]] {
@@ -85,7 +86,7 @@ void result_writer::store_tree(reply_view reply) {
 }
 
 void refuse_all(const pipeline& batch, pipeline_result& into, const error& why) {
-    result_writer results{into, batch.size()};
+    auto results = result_writer::for_errors(into, batch);
     for (std::size_t i = 0; i < batch.size(); ++i) results.store(i, why);
 }
 

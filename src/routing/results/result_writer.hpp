@@ -16,17 +16,22 @@ namespace valkeyxx::detail {
 class result_writer {
   public:
     result_writer() = default;
-    /// Makes room for `size` results, and discards the previous ones.
-    result_writer(pipeline_result& into, std::size_t size) : into_{&into} {
+    /// Makes room for `size` results, and discards the previous ones. `origins` says which handles fit them.
+    result_writer(pipeline_result& into, std::size_t size, const command_origins& origins) : into_{&into} {
         into.bytes_.clear();
         into.nodes_.clear();
         into.errors_.clear();
         into.errors_.reserve(1);
         into.hints_.clear();
         into.items_.resize(size);
+        into.origins_ = origins;
     }
     /// The same for the commands of a pipeline, with their hints.
     result_writer(pipeline_result& into, const pipeline& commands);
+    /// The same without hints, for commands that fail.
+    static result_writer for_errors(pipeline_result& into, const pipeline& commands) {
+        return {into, commands.size(), commands.origins_};
+    }
 
     /// Keeps the hint of a command for its decoder. `index` must grow from call to call. Throws std::bad_alloc.
     void keep_hint(std::size_t index, reply_hint hint) {

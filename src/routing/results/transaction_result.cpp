@@ -28,7 +28,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
                       .executed = executed::yes}};
     }
     pipeline_result done;
-    result_writer out{done, t.size()};
+    result_writer out{done, t.size(), t.origins_};
     out.reserve_for(reply);
     auto next = reply.begin();
     std::size_t nth = 0;

@@ -25,7 +25,7 @@ TEST(result_writer, copies_aggregates_and_their_elements_from_anywhere_in_a_repl
     std::string bytes = wire;
     resp::decoder decoder;
     ASSERT_EQ(decoder.parse(bytes), resp::decoder::status::ready);
-    detail::result_writer out{stored, elements.size() + 1};
+    detail::result_writer out{stored, elements.size() + 1, {}};
     out.store(elements.size(), decoder.reply());
     for (std::size_t i = elements.size(); i-- != 0;) out.store(i, decoder.reply()[i]);
     bytes.assign(bytes.size(), '?');
