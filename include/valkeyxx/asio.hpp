@@ -239,17 +239,17 @@ struct send_as_it_is {
 };
 
 template <class R, class Token>
-struct valkeyxx_asio_hpp_must_be_included : send_or_throw<R> {};
+struct asio_call : send_or_throw<R> {};
 template <class R, class Token>
-struct valkeyxx_asio_hpp_must_be_included<result<R>, Token> : send_as_it_is<R> {};
+struct asio_call<result<R>, Token> : send_as_it_is<R> {};
 template <class Token>
-struct valkeyxx_asio_hpp_must_be_included<transaction_or_throw, Token> : send_or_throw<pipeline_result> {};
+struct asio_call<transaction_or_throw, Token> : send_or_throw<pipeline_result> {};
 template <class Token>
-struct valkeyxx_asio_hpp_must_be_included<transaction_outcome, Token> : send_as_it_is<pipeline_result> {};
+struct asio_call<transaction_outcome, Token> : send_as_it_is<pipeline_result> {};
 
 /// execute_each().
 template <class R, class Token>
-struct valkeyxx_asio_hpp_must_be_included<result<std::vector<node_result<R>>>, Token> {
+struct asio_call<result<std::vector<node_result<R>>>, Token> {
     template <class T>
     static auto execute(async_client& client, command<R> c, T&& token, target to) {
         using outcome = result<std::vector<node_result<R>>>;
@@ -279,21 +279,19 @@ struct send_batch {
 };
 
 template <class Token>
-struct valkeyxx_asio_hpp_must_be_included<pipeline_result, Token> : send_batch<pipeline_result> {};
+struct asio_call<pipeline_result, Token> : send_batch<pipeline_result> {};
 template <class... R, class Token>
-struct valkeyxx_asio_hpp_must_be_included<several_commands<true, R...>, Token> : send_batch<std::tuple<result<R>...>> {
-};
+struct asio_call<several_commands<true, R...>, Token> : send_batch<std::tuple<result<R>...>> {};
 
 template <class Values, class Token>
 using send_for_values =
     std::conditional_t<takes_result<Token, Values>, send_batch<result<Values>>, send_or_throw<Values>>;
 template <class... R, class Token>
-struct valkeyxx_asio_hpp_must_be_included<several_commands<false, R...>, Token>
-    : send_for_values<std::tuple<tuple_part<R>...>, Token> {};
+struct asio_call<several_commands<false, R...>, Token> : send_for_values<std::tuple<tuple_part<R>...>, Token> {};
 
 /// A call that is started by a function, which gets a listener for the result: the value or an exception.
 template <class T, class Token>
-struct valkeyxx_asio_hpp_must_be_included<started_call<T>, Token> {
+struct asio_call<started_call<T>, Token> {
     template <class Start, class Tok>
     static auto execute(boost::asio::io_context& loop, Start start, Tok&& token) {
         if constexpr (prefers_result<Token, T>) {  // a callback that is bound to an executor or a cancellation slot
@@ -345,7 +343,7 @@ struct scan_callback {
 
 /// next() and next_page() of a scan: the value or an exception.
 template <class T, class Token>
-struct valkeyxx_asio_hpp_must_be_included<scan_outcome<T>, Token> {
+struct asio_call<scan_outcome<T>, Token> {
     template <class Scan, class State, class Tok, class Take>
     static auto execute(Scan& /*of*/, const std::shared_ptr<State>& state, Tok&& token, Take take) {
         return detail::start_operation<void(std::exception_ptr, T)>(
@@ -360,7 +358,7 @@ struct valkeyxx_asio_hpp_must_be_included<scan_outcome<T>, Token> {
 
 /// try_next() and try_next_page(): the result itself.
 template <class T, class Token>
-struct valkeyxx_asio_hpp_must_be_included<scan_outcome<result<T>>, Token> {
+struct asio_call<scan_outcome<result<T>>, Token> {
     template <class Scan, class State, class Tok, class Take>
     static auto execute(Scan& /*of*/, const std::shared_ptr<State>& state, Tok&& token, Take take) {
         return detail::start_operation<void(result<T>)>(

@@ -71,7 +71,7 @@ class scan_operation;
 ///
 /// In a forked child process, all calls fail with `after_fork`, and callbacks run before the call returns
 /// (docs/threads.md).
-class async_client {
+class async_client : detail::of_clients::calls_without_handler {
   public:
     /// A client with its own thread. Throws `exception` with `invalid_url` or `invalid_argument`. Does not connect.
     explicit async_client(std::string_view url);
@@ -108,8 +108,8 @@ class async_client {
         } else if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             try_execute(std::move(c), std::forward<Handler>(handler));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler));
+            return detail::token_call<result<R>, Handler, R>::execute(*this, std::move(c),
+                                                                      std::forward<Handler>(handler));
         }
     }
 
@@ -119,8 +119,8 @@ class async_client {
         if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             try_execute(std::move(c), std::move(to), std::forward<Handler>(handler));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler), std::move(to));
+            return detail::token_call<result<R>, Handler, R>::execute(*this, std::move(c),
+                                                                      std::forward<Handler>(handler), std::move(to));
         }
     }
 
@@ -130,8 +130,7 @@ class async_client {
         if constexpr (detail::callback<std::decay_t<Handler>, result<R>>) {
             start_call(std::move(c), std::forward<Handler>(handler));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler));
+            return detail::token_call<result<R>, Handler>::execute(*this, std::move(c), std::forward<Handler>(handler));
         }
     }
 
@@ -142,8 +141,8 @@ class async_client {
             const target joined = detail::target_access::for_result<R>(std::move(to));
             start_call(std::move(c), std::forward<Handler>(handler), &joined);
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler), std::move(to));
+            return detail::token_call<result<R>, Handler>::execute(*this, std::move(c), std::forward<Handler>(handler),
+                                                                   std::move(to));
         }
     }
 
@@ -172,19 +171,23 @@ class async_client {
             start_pipeline(std::move(all.batch),
                            detail::several_callback<several, kept>{std::forward<Handler>(handler)});
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<several, kept>::execute(*this, std::move(all),
-                                                                                      std::forward<Handler>(handler));
+            return detail::token_call<typename several::outcome, Handler, several>::execute(
+                *this, std::move(all), std::forward<Handler>(handler));
         }
     }
 
     /// Starts a command and passes its reply, without decoding it, to `use(result<reply_view>)`. The view is valid only
     /// during that call. `use` runs as any other callback does, and may call the client. Usually nothing is allocated.
     template <class R, class Use>
-        requires detail::callback<std::decay_t<Use>, result<reply_view>>
     void visit(command<R> c, Use&& use) {
-        using owned = detail::visit_call<R, std::decay_t<Use>>;
-        auto* started = detail::new_call<owned>(std::forward<Use>(use), std::move(c));
-        run(started->encoded(), nullptr, *started, started->storage());
+        constexpr bool fits = detail::callback<std::decay_t<Use>, result<reply_view>>;
+        static_assert(fits,
+                      "visit() needs a plain callback that takes a valkeyxx::result<reply_view> and returns nothing");
+        if constexpr (fits) {
+            using owned = detail::visit_call<R, std::decay_t<Use>>;
+            auto* started = detail::new_call<owned>(std::forward<Use>(use), std::move(c));
+            run(started->encoded(), nullptr, *started, started->storage());
+        }
     }
 
     /// Runs a command on several nodes. The handler takes a `result<std::vector<node_result<R>>>` with the result of
@@ -201,8 +204,8 @@ class async_client {
                 run_each(started->encoded(), to, *started, started->storage());
             }
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<outcome, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler), std::move(to));
+            return detail::token_call<outcome, Handler>::execute(*this, std::move(c), std::forward<Handler>(handler),
+                                                                 std::move(to));
         }
     }
 
@@ -213,8 +216,8 @@ class async_client {
         if constexpr (detail::callback<std::decay_t<Handler>, pipeline_result>) {
             start_pipeline(std::move(batch), std::forward<Handler>(handler));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<pipeline_result, std::decay_t<Handler>>::execute(
-                *this, std::move(batch), std::forward<Handler>(handler));
+            return detail::token_call<pipeline_result, Handler>::execute(*this, std::move(batch),
+                                                                         std::forward<Handler>(handler));
         }
     }
 
@@ -229,6 +232,10 @@ class async_client {
     auto try_execute(transaction t, Handler&& handler) {
         return detail::try_execute_transaction(*this, std::move(t), std::forward<Handler>(handler));
     }
+
+    // The forms without a handler, which do not compile.
+    using detail::of_clients::calls_without_handler::execute;
+    using detail::of_clients::calls_without_handler::try_execute;
 
     /// Starts a session, which has a connection of its own. See async_session.hpp.
     [[nodiscard]] async_session new_session();

@@ -68,7 +68,7 @@ struct scan_stream_state {
     std::atomic<bool> busy{false};
 };
 
-/// Stands for the result type of a scan in valkeyxx_asio_hpp_must_be_included.
+/// Stands for the result type of a scan in asio_call.
 template <class T>
 struct scan_outcome;
 
@@ -116,7 +116,7 @@ class async_item_scan {
   private:
     using state = detail::scan_stream_state<Item>;
     template <class T, class Token>
-    friend struct detail::valkeyxx_asio_hpp_must_be_included;
+    friend struct detail::asio_call;
 
     static std::optional<Item> take_item(state& s) { return s.page.next(); }
     static std::optional<std::vector<Item>> take_page(state& s) { return s.page.rest(); }
@@ -179,7 +179,7 @@ class async_item_scan {
         if constexpr (detail::prefers_result<std::decay_t<Handler>, T>) {
             start_result<T>(std::forward<Handler>(handler), take);
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<detail::scan_outcome<T>, std::decay_t<Handler>>::execute(
+            return detail::token_call<result<T>, Handler, detail::scan_outcome<T>>::execute(
                 *this, state_.pointer(), std::forward<Handler>(handler), take);
         }
     }
@@ -188,9 +188,8 @@ class async_item_scan {
         if constexpr (detail::callback<std::decay_t<Handler>, result<T>>) {
             call_back(std::forward<Handler>(handler), take);
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<
-                detail::scan_outcome<result<T>>, std::decay_t<Handler>>::execute(*this, state_.pointer(),
-                                                                                 std::forward<Handler>(handler), take);
+            return detail::token_call<result<T>, Handler, detail::scan_outcome<result<T>>>::execute(
+                *this, state_.pointer(), std::forward<Handler>(handler), take);
         }
     }
 

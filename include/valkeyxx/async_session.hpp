@@ -23,7 +23,7 @@ class optimistic_course;
 /// The destructor does not interrupt a command: the session gives its connection back when the command has completed.
 /// The client must outlive the command. Cancelling a command that was sent closes the connection and ends the session,
 /// unless it was the first command and has failed.
-class async_session {
+class async_session : detail::of_clients::calls_without_handler {
   public:
     async_session(async_session&&) noexcept;
     async_session& operator=(async_session&&) noexcept;
@@ -35,8 +35,8 @@ class async_session {
         if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             return try_execute(std::move(c), std::forward<Handler>(handler));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler));
+            return detail::token_call<result<R>, Handler, R>::execute(*this, std::move(c),
+                                                                      std::forward<Handler>(handler));
         }
     }
     template <class R, class Handler>
@@ -46,8 +46,7 @@ class async_session {
             auto* started = detail::new_call<owned>(keep(std::forward<Handler>(handler)), std::move(c));
             run(started->sent().encoded(), *started, started->storage(), started->ticket());
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
-                *this, std::move(c), std::forward<Handler>(handler));
+            return detail::token_call<result<R>, Handler>::execute(*this, std::move(c), std::forward<Handler>(handler));
         }
     }
     template <class Handler>
@@ -66,6 +65,9 @@ class async_session {
             return detail::try_execute_transaction(*this, std::move(t), std::forward<Handler>(handler));
         }
     }
+    // The forms without a handler, which do not compile.
+    using detail::of_clients::calls_without_handler::execute;
+    using detail::of_clients::calls_without_handler::try_execute;
 
     /// See session::harmless().
     [[nodiscard]] bool harmless() const;

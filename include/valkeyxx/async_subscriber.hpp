@@ -28,9 +28,9 @@ class async_subscriber;
 
 namespace detail {
 
-/// Calls of an async_subscriber with completion tokens require <valkeyxx/asio.hpp>.
+/// Starts a call for a handler that is no plain callback; defined in <valkeyxx/asio.hpp>.
 template <class Question, class Token>
-struct valkeyxx_asio_hpp_must_be_included_for_subscribers;
+struct asio_subscriber_call;
 
 /// Gives calls in progress access to the queue of an async_subscriber.
 class subscriber_access {
@@ -240,8 +240,9 @@ class async_subscriber : public basic_subscriber {
             started->start();
             static_cast<void>(started.release());  // deletes itself after it has called the handler
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included_for_subscribers<Question, handler_type>::call(
-                detail::subscriber_access{state_.pointer()}, loop_, what, std::forward<Handler>(handler));
+            return detail::call_or_advice<detail::asio_subscriber_call<Question, handler_type>, outcome,
+                                          handler_type>::execute(detail::subscriber_access{state_.pointer()}, loop_,
+                                                                 what, std::forward<Handler>(handler));
         }
     }
 

@@ -89,7 +89,6 @@ class client {
     }
     /// Runs a command that is given by its name and arguments, as `raw` does. Example: `execute("OBJECT", "HELP")`
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires argument_types<Words...>
     R execute(const Name& name, const Words&... words) {  // without braces: execute("GET", "user:1")
         return try_execute<R>(name, words...).value();
     }
@@ -120,7 +119,6 @@ class client {
         return call.take();
     }
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires argument_types<Words...>
     result<R> try_execute(const Name& name, const Words&... words) {
         VALKEYXX_TRY {
             return try_execute(raw<R>(name, words...));
@@ -176,6 +174,7 @@ class client {
     /// call the client. visit() rethrows what `use` throws.
     template <class R, class Use>
     result<void> visit(const command<R>& c, Use&& use) {
+        static_assert(std::invocable<Use&, reply_view&>, "visit() needs a callback that takes a valkeyxx::reply_view");
         struct call final : detail::receiver {
             explicit call(Use& u) : use{u} {}
             Use& use;

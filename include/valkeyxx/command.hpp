@@ -460,13 +460,19 @@ template <class R = value, detail::range Words>
 
 /// The same with each word as an argument. Example: `raw<std::vector<std::string>>("KEYS", "user:*")`
 template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-    requires argument_types<Words...>
 [[nodiscard]] command<R> raw(const Name& name, const Words&... words) {
-    const std::array<argument, sizeof...(Words)> rest{argument{words}...};
-    std::array<std::string_view, 1 + sizeof...(Words)> all{std::string_view{name}};
-    std::size_t next = 1;
-    for (const argument& one : rest) all[next++] = one.text();
-    return valkeyxx::raw<R>(std::span<const std::string_view>{all});
+    if constexpr (argument_types<Words...>) {
+        const std::array<argument, sizeof...(Words)> rest{argument{words}...};
+        std::array<std::string_view, 1 + sizeof...(Words)> all{std::string_view{name}};
+        std::size_t next = 1;
+        for (const argument& one : rest) all[next++] = one.text();
+        return valkeyxx::raw<R>(std::span<const std::string_view>{all});
+    } else {
+        static_assert(argument_types<Words...>,
+                      "a word has no codec: pass text or a number, write in_milliseconds{t} for a time, or specialize "
+                      "codec<T> (valkeyxx/codec.hpp)");
+        return valkeyxx::raw<R>(name);
+    }
 }
 
 }  // namespace valkeyxx

@@ -90,9 +90,13 @@ struct stream_chunk {
     }
     template <class R, class Tell>
     void tell_all(Tell& tell) const {
+        constexpr bool fits = std::invocable<Tell&, std::size_t, result<R>>;
+        static_assert(
+            fits, "the callback must take a std::size_t and a valkeyxx::result<T>, by value or as a const reference");
         for (std::size_t i = 0; i < batch.size(); ++i) {
             auto outcome = done.get<R>(i);
-            tell(first + i, outcome ? std::move(outcome) : result<R>{outcome.error().at(first + i)});
+            if constexpr (fits)
+                tell(first + i, outcome ? std::move(outcome) : result<R>{outcome.error().at(first + i)});
         }
     }
 };

@@ -17,3 +17,4 @@
 #include <valkeyxx/commands/sorted_sets.hpp>
 #include <valkeyxx/commands/streams.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/detail/no_codec.hpp>

@@ -14,6 +14,12 @@
 
 namespace valkeyxx {
 
+namespace detail {
+template <class T>
+concept yes_or_no =
+    std::is_same_v<T, bool> || std::is_same_v<T, std::optional<bool>> || requires { typename T::has_own_truth; };
+}  // namespace detail
+
 /// Holds a `T` or an `error`. value() throws `exception` if there is no value; `operator*` requires a value.
 template <class T>
 class [[nodiscard]] result {
@@ -77,10 +83,12 @@ class [[nodiscard]] result {
 
     [[nodiscard]] bool has_value() const noexcept { return has_value_; }
     explicit operator bool() const noexcept { return has_value_; }
-    /// The same, with a warning, for an unnamed result whose value is itself a yes or no, such as a `rate_decision`.
+    /// The same, with a warning, for an unnamed result whose value is itself a yes or no: a `bool`, an
+    /// `optional<bool>` or a `rate_decision`.
     template <class Truth>
-        requires std::is_same_v<Truth, bool> && requires { typename T::has_own_truth; }
-    [[deprecated("this is also true for a refusal: name the result and test ->allowed, or call has_value()")]] explicit
+        requires std::is_same_v<Truth, bool> && detail::yes_or_no<T>
+    [[deprecated(
+        "this is also true if the answer is no: call value() for the answer, or has_value() for success")]] explicit
     operator Truth() && noexcept {
         return has_value_;
     }

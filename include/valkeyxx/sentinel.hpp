@@ -119,7 +119,7 @@ class async_sentinel : public async_client {
             }
             start(detail::listener_for<result<T>>(std::forward<Handler>(handler)));
         } else {
-            return detail::valkeyxx_asio_hpp_must_be_included<detail::started_call<T>, std::decay_t<Handler>>::execute(
+            return detail::token_call<result<T>, Handler, detail::started_call<T>>::execute(
                 context(), std::move(start), std::forward<Handler>(handler));
         }
     }

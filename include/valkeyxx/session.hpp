@@ -49,7 +49,6 @@ class session {
         return try_execute(c).value();
     }
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires argument_types<Words...>
     R execute(const Name& name, const Words&... words) {
         return try_execute<R>(name, words...).value();
     }
@@ -65,7 +64,6 @@ class session {
         return call.take();
     }
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires argument_types<Words...>
     result<R> try_execute(const Name& name, const Words&... words) {
         VALKEYXX_TRY {
             return try_execute(raw<R>(name, words...));

@@ -42,9 +42,9 @@ ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compil
 PLAIN_OPTIONS = ["-std=c++23", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
 BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp",
-                    "tests/compile/tested_decision.cpp", "examples/cxx17/", "examples/libuv/", "tests/hosts/")
+                    "examples/cxx17/", "examples/libuv/", "tests/hosts/")
 MUST_NOT_COMPILE = ("tests/compile/unreadable_types.cpp", "tests/compile/view_of_reply.cpp",
-                    "tests/compile/wrong_guesses.cpp")
+                    "tests/compile/wrong_guesses.cpp", "tests/compile/mistakes.cpp")
 # Checked only if one of the builds has them; otherwise the output names them.
 NEEDS = {
     "the SDK of OpenTelemetry": ("components/opentelemetry/", "examples/opentelemetry/",

@@ -53,6 +53,11 @@ endforeach()
 valkeyxx_structure_test(messages ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check_messages.py
   ${PROJECT_SOURCE_DIR}/include ${CMAKE_CURRENT_SOURCE_DIR}/wrong_guesses.cpp ${CMAKE_CXX_COMPILER})
 
+set(mistakes ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check_mistakes.py ${PROJECT_SOURCE_DIR}/include
+  ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.cpp)
+valkeyxx_structure_test(mistakes ${mistakes} ${CMAKE_CXX_COMPILER})
+valkeyxx_structure_test(mistakes_with_asio ${mistakes} ${CMAKE_CXX_COMPILER} -DVALKEYXX_WITH_ASIO)
+
 add_test(NAME structure.view_of_reply
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -S -o /dev/null -I${PROJECT_SOURCE_DIR}/include
     ${CMAKE_CURRENT_SOURCE_DIR}/view_of_reply.cpp)
@@ -64,12 +69,6 @@ valkeyxx_structure_test(unreadable_types ${CMAKE_CXX_COMPILER} -std=c++20 -fsynt
 set_tests_properties(structure.unreadable_types PROPERTIES PASS_REGULAR_EXPRESSION
   "no reply can be read as this type.*cannot be read by position.*has only values.*cannot be read by position.*\
 reads a vector of bytes.*reads a vector of bytes.*cannot be a field")
-
-set(tested_decision ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -Werror -I${PROJECT_SOURCE_DIR}/include
-  ${CMAKE_CURRENT_SOURCE_DIR}/tested_decision.cpp)
-valkeyxx_structure_test(named_decision ${tested_decision})
-valkeyxx_structure_test(unnamed_decision ${tested_decision} -DVALKEYXX_WRONG)
-set_tests_properties(structure.unnamed_decision PROPERTIES PASS_REGULAR_EXPRESSION "also true for a refusal")
 
 # The code that docs/porting.md compares. A file leaves out the half of the other library if that is not installed.
 file(GLOB coming_from CONFIGURE_DEPENDS coming_from/*.cpp)
@@ -88,6 +87,7 @@ if(VALKEYXX_CLANG)
   set_tests_properties(structure.headers PROPERTIES TIMEOUT 600 COST 60)
   valkeyxx_structure_test(headers_check_works ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_alone_test.py
     ${clang})
+  valkeyxx_structure_test(mistakes_by_clang ${mistakes} ${VALKEYXX_CLANG} -DVALKEYXX_WITH_ASIO)
   # What libc++ lacks or declares elsewhere. `make compilers` builds everything with it.
   valkeyxx_structure_test(libcxx ${clang} -stdlib=libc++ -fsyntax-only -I${PROJECT_SOURCE_DIR}/include
     -I${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/examples/03_coroutine.cpp ${PROJECT_SOURCE_DIR}/src/resp/number.cpp)

@@ -7,8 +7,6 @@
 using namespace valkeyxx;
 using namespace valkeyxx::commands;
 
-struct person {};
-
 void guess(client& c, std::chrono::seconds time) {
     subscriber feed{c};                        // shows: write c.subscriber()
     client other{"127.0.0.1", 6379};           // shows: write "valkey://host:port"
@@ -18,13 +16,8 @@ void guess(client& c, std::chrono::seconds time) {
     c.execute(unlink("k"));                    // shows: write commands::unlink("k")
     c.execute(rename("a", "b"));               // shows: write commands::rename("a", "b")
     c.execute(strlen("k"));                    // shows: write commands::strlen("k")
-    c.execute(set("k", person{}));             // shows: specialize codec<T>
-    c.execute(set("k", std::vector{1}));       // shows: specialize codec<T>
-    c.execute(sadd("k", "m", time));           // shows: specialize codec<T>
-    c.execute(set("k", time));                 // shows: in_milliseconds{t}
     c.execute(eval("s", "1", "k", "a"));       // shows: without their number
     c.execute(hexpire("k", time, "f", true));  // shows: argument{on}
-    c.execute(hset("k", person{}));            // shows: fields_of(object)
     c.execute(eval("s", 1, "k", "a"));         // shows: without their number
     c.execute(hset("h", "initial", 'a'));      // shows: std::string_view{&c, 1}
     c.execute(set("k", "v", 10));              // shows: with its unit: 10s

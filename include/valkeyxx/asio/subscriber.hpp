@@ -140,14 +140,14 @@ class token_wait final : public subscriber_wait, public in_call_memory {
 };
 
 template <class Question, class Token>
-struct valkeyxx_asio_hpp_must_be_included_for_subscribers {
+struct asio_subscriber_call {
     using value_type = typename Question::value_type;
     // A callback that is bound to an executor or a cancellation slot.
     static constexpr bool gets_result = prefers_result<Token, value_type>;
 
     template <class T>
-    static auto call(subscriber_access from, std::shared_ptr<boost::asio::io_context> loop, const Question& what,
-                     T&& token) {
+    static auto execute(subscriber_access from, std::shared_ptr<boost::asio::io_context> loop, const Question& what,
+                        T&& token) {
         boost::asio::io_context& of_client = *loop;
         auto start = [kept = std::move(loop), what](auto handler, subscriber_access access) {
             using owned = token_wait<Question, decltype(handler), gets_result>;

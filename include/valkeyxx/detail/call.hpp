@@ -16,6 +16,7 @@
 #include <valkeyxx/detail/prefetch.hpp>
 #include <valkeyxx/detail/receiver.hpp>
 #include <valkeyxx/detail/spare_text.hpp>
+#include <valkeyxx/detail/wrong_handler.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/transaction.hpp>
 
@@ -25,11 +26,14 @@ class io_context;
 
 namespace valkeyxx::detail {
 
-/// Completion tokens other than callbacks require the header in this name: #include <valkeyxx/asio.hpp>.
-template <class Outcome, class Token>
-struct valkeyxx_asio_hpp_must_be_included;
+/// Starts a call for a handler that is no plain callback; defined in <valkeyxx/asio.hpp>.
+template <class Kind, class Token>
+struct asio_call;
+/// @tparam Parameter  what a callback would take
+template <class Parameter, class Handler, class Kind = Parameter>
+using token_call = call_or_advice<asio_call<Kind, std::decay_t<Handler>>, Parameter, std::decay_t<Handler>>;
 
-/// Stands for the result type of a call that takes a listener for its result, in valkeyxx_asio_hpp_must_be_included.
+/// Stands for the result type of a call that takes a listener for its result, in asio_call.
 template <class T>
 struct started_call;
 
@@ -203,7 +207,7 @@ auto try_execute_transaction(Client& client, transaction t, Handler&& handler) {
     if constexpr (callback<std::decay_t<Handler>, result<pipeline_result>>) {
         start_transaction(client, std::move(t), std::forward<Handler>(handler));
     } else {
-        return valkeyxx_asio_hpp_must_be_included<transaction_outcome, std::decay_t<Handler>>::execute(
+        return token_call<result<pipeline_result>, Handler, transaction_outcome>::execute(
             client, std::move(t), std::forward<Handler>(handler));
     }
 }
@@ -213,7 +217,7 @@ auto execute_transaction(Client& client, transaction t, Handler&& handler) {
     if constexpr (takes_result<std::decay_t<Handler>, pipeline_result>) {
         return try_execute_transaction(client, std::move(t), std::forward<Handler>(handler));
     } else {
-        return valkeyxx_asio_hpp_must_be_included<transaction_or_throw, std::decay_t<Handler>>::execute(
+        return token_call<result<pipeline_result>, Handler, transaction_or_throw>::execute(
             client, std::move(t), std::forward<Handler>(handler));
     }
 }

@@ -15,9 +15,9 @@
 namespace valkeyxx::detail {
 
 template <class T, bool Throws>
-struct valkeyxx_patterns_asio_hpp_must_be_included {
+struct asio_pattern_call {
     template <class Token>
-    static auto start(boost::asio::io_context& loop, operation<T> begin, Token&& token) {
+    static auto execute(boost::asio::io_context& loop, operation<T> begin, Token&& token) {
         using signature = std::conditional_t<Throws, typename signature_or_throw<T>::type, void(result<T>)>;
         return detail::start_operation<signature>(
             loop, [&loop](auto handler, const operation<T>& started) { run(loop, std::move(handler), started); },

@@ -13,8 +13,10 @@ INTERNAL_NAMESPACES = {"detail", "clients", "resp"}
 # What C++ lets users reach although it is not for them. A function that takes or returns one of these is left out too.
 INTERNAL_NAMES = {"command_facts", "command_id", "encoded_command", "free_memory", "handling", "key_route",
                   "listed_command", "request_memory", "PrintTo", "argument::is_number", "argument::owns_text",
-                  "rate_decision::has_own_truth", "reply_view::bytes"}
+                  "handle::origin", "rate_decision::has_own_truth", "reply_view::bytes"}
 INTERNAL_HEADERS = {"command_id.hpp", "request_memory.hpp"}
+# These declare, with macros, only what must not be called.
+REFUSALS = {"detail/no_codec.hpp", "detail/wrong_handler.hpp"}
 # Public names that a header of detail/ declares, and the header that users include for them.
 ADOPTED = {"codec": "codec.hpp"}
 INTERNAL_TYPE = re.compile(rf"\b(?:(?:{'|'.join(INTERNAL_NAMESPACES)})::|(?:{'|'.join(INTERNAL_NAMES)})\b(?!\())")
@@ -52,6 +54,8 @@ def is_for_users(declaration: Declaration, scope: str) -> bool:
         return False
     if declaration.kind == "forward":  # with a comment, it is a template for users to specialize
         return bool(declaration.comment) and declaration.code.startswith("template")
+    if declaration.kind == "using" and "::calls_without_handler::" in declaration.code:  # these do not compile
+        return False
     if declaration.name == scope and "`encoded_command`" in declaration.comment:  # a constructor that forwards to it
         return False
     if not declaration.comment and ADDS_NOTHING.search(declaration.code):
@@ -102,6 +106,8 @@ def read_api(root: Path) -> Api:
     files = {file.relative_to(folder).as_posix(): file
              for folder in include_folders(root) for file in folder.rglob("*.hpp")}
     for path, file in sorted(files.items()):
+        if path in REFUSALS:
+            continue
         header = read_header(file, path)
         api.bases.update({each.name: each.bases for each in header.declarations if each.bases and not each.arguments})
         header.declarations = for_users([each for each in header.declarations

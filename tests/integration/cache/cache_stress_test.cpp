@@ -153,7 +153,7 @@ void write_and_read(cluster& client, const std::string& key, const std::atomic<b
     int tried = 0;
     while (!over) {
         ++tried;
-        if (client.try_execute(set(key, std::to_string(tried)))) known = tried;
+        if (client.try_execute(set(key, std::to_string(tried))).has_value()) known = tried;
         for (int i = 0; i < 3; ++i) {
             const auto got = client.try_execute(get(key).cached(60s));
             if (!got || number_in(*got) >= known) continue;

@@ -293,7 +293,7 @@ TEST_P(named_server, successor_that_returns_is_found_while_the_first_server_is_g
     client c = client_of_successor();
     one.kill9();
     two.kill9();
-    EXPECT_FALSE(c.try_execute(set("k", "3").within(300ms)));
+    EXPECT_FALSE(c.try_execute(set("k", "3").within(300ms)).has_value());
     two.restart();
     c.execute(set("k", "4"));
     EXPECT_EQ(two.admin()({"GET", "k"}), "4");

@@ -80,7 +80,7 @@ TEST(caller_order, refused_command_is_not_retried_after_one_that_timed_out) {
         const auto refused = p.add(set("{t}a", "1"));
         const auto late = p.add(commands::rename("{t}a", "{t}b").within(50ms));
         const auto done = client.execute(p);
-        ASSERT_FALSE(done[refused]);
+        ASSERT_FALSE(done[refused].has_value());
         EXPECT_EQ(done[refused].error().server_code(), "LOADING") << done[refused].error().message();
         EXPECT_EQ(done[refused].error().executed(), executed::no);
         ASSERT_FALSE(done[late]);
@@ -102,10 +102,10 @@ TEST(caller_order, refused_command_is_not_retried_after_one_whose_reply_is_too_l
         const auto refused = p.add(set("{t}a", "1"));
         const auto large = p.add(later);
         const auto done = client.execute(p);
-        ASSERT_FALSE(done[refused]);
+        ASSERT_FALSE(done[refused].has_value());
         EXPECT_EQ(done[refused].error().server_code(), "LOADING") << done[refused].error().message();
         EXPECT_EQ(done[refused].error().executed(), executed::no);
-        ASSERT_FALSE(done[large]);
+        ASSERT_FALSE(done[large].has_value());
         EXPECT_EQ(done[large].error(), errc::protocol_error);
         EXPECT_EQ(node.count("SET"), 1);
     }

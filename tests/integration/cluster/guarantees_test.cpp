@@ -206,7 +206,7 @@ TEST_F(half_moved_slot, command_is_not_tried_again_once_a_later_write_has_run) {
     const auto refused = p.add(mset({{"{t}a", "10"}, {"{t}b", "10"}}));
     const auto counted = p.add(incr(staying));
     const auto done = client.execute(p);
-    ASSERT_FALSE(done[refused]);
+    ASSERT_FALSE(done[refused].has_value());
     EXPECT_EQ(done[refused].error().executed(), executed::no) << done[refused].error().message();
     EXPECT_EQ(done[refused].error().server_code(), "TRYAGAIN");
     EXPECT_EQ(done[counted].value(), 2);
@@ -250,7 +250,7 @@ TEST(overtaken_command, is_not_retried_if_a_later_write_may_have_run) {
     const auto refused = p.add(set("{t}k", "1"));
     const auto lost = p.add(set("{t}k", "2").repeatable());
     const auto done = client.execute(p);
-    ASSERT_FALSE(done[refused]);
+    ASSERT_FALSE(done[refused].has_value());
     EXPECT_EQ(done[refused].error().executed(), executed::no) << done[refused].error().message();
     EXPECT_EQ(done[refused].error().server_code(), "READONLY");
     EXPECT_TRUE(done[lost]);

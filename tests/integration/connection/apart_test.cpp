@@ -463,7 +463,7 @@ TEST_F(apart, close_ends_calls_that_wait_for_a_write) {
     client c{settings};
     c.execute(get("a").apart());
     stop_at("first");
-    EXPECT_FALSE(c.try_execute(set("a", "first").apart().within(short_time)));
+    EXPECT_FALSE(c.try_execute(set("a", "first").apart().within(short_time)).has_value());
     auto second = std::async(std::launch::async, [&] { return failure_of(c.try_execute(set("a", "second"))); });
     poll_until("the second write", [&c] { return c.statistics().under_way == 1; });
     c.close();

@@ -302,7 +302,7 @@ TEST(caller_memory, is_given_back_when_the_server_refuses_it_half_sent) {
     strict.wait();
     with_both_clients(patient(config_to(strict.port())), [](auto& c) {
         lent_memory from{24'000'000};
-        EXPECT_FALSE(try_execute(c, cmd::set("refused", borrowed{from.bytes()})));
+        EXPECT_FALSE(try_execute(c, cmd::set("refused", borrowed{from.bytes()})).has_value());
         from.take_back();
         EXPECT_EQ(execute(c, cmd::get("refused")), std::nullopt);
     });

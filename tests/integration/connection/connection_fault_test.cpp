@@ -230,8 +230,8 @@ TEST_F(connection_fault, silent_connection_ends_commands_at_their_deadline_and_i
     settings.connect_timeout = stretched(300ms);
     async_cluster client{settings};
     poll_until("connections to both nodes", [&] {
-        return client.try_execute(set(key, "5"), asio::use_future).get() &&
-               client.try_execute(set(elsewhere, "v"), asio::use_future).get();
+        return client.try_execute(set(key, "5"), asio::use_future).get().has_value() &&
+               client.try_execute(set(elsewhere, "v"), asio::use_future).get().has_value();
     });
     const bool ways[] = {true, false};
     for (const bool up : ways) {

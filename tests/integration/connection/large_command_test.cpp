@@ -82,7 +82,7 @@ TEST(large_command, that_is_given_up_half_way_spoils_nothing) {
     client waiting{with_usual_timers(settings(300ms))};
     async_client started{with_usual_timers(settings(300ms))};
     poll_until("both to be connected", [&] {
-        return waiting.try_execute(set("k", "before")) && started.try_execute(get("k"), use_future).get();
+        return waiting.try_execute(set("k", "before")).has_value() && started.try_execute(get("k"), use_future).get();
     });
     server.pause();
     {

@@ -80,7 +80,7 @@ TEST_P(listed_replicas, are_not_taken_for_the_primary_while_that_is_down) {
     primary.kill9();
     const auto late = new_client();
     for (const auto* each : {&c, &late}) {
-        EXPECT_FALSE(each->try_execute(set("k", "new").within(300ms)));
+        EXPECT_FALSE(each->try_execute(set("k", "new").within(300ms)).has_value());
         EXPECT_FALSE(each->try_execute(get("k").at_most_stale(0ms).within(100ms)));
         EXPECT_NE(each->about(first.port()).role, node_role::primary);
         EXPECT_NE(each->about(second.port()).role, node_role::primary);

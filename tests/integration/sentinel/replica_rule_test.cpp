@@ -106,7 +106,7 @@ TEST_F(reused_replica, is_read_by_new_clients_while_the_primary_is_out_of_reach_
     });
     expect_new_readers_to_find_key();
     client writer{settings};
-    EXPECT_FALSE(writer.try_execute(commands::set("k", "v").within(300ms)));
+    EXPECT_FALSE(writer.try_execute(commands::set("k", "v").within(300ms)).has_value());
 }
 
 TEST(a_replica_of_another_service, is_told_from_the_others_by_a_new_client_while_the_primary_is_down) {

@@ -192,7 +192,7 @@ class resting_clients {
         }
         // It cannot move, so it has to end.
         const std::string key = key_of("open session");
-        EXPECT_FALSE(open_->try_execute(commands::set(key, "v")) || has(old_primary(), key)) << key;
+        EXPECT_FALSE(open_->try_execute(commands::set(key, "v")).has_value() || has(old_primary(), key)) << key;
     }
 
   private:

@@ -228,7 +228,7 @@ TEST(tls, sends_no_more_of_a_failed_write_once_the_client_is_closed) {
     client c{tls_config_to(server.port)};
     const auto id = c.execute(raw<std::int64_t>("CLIENT", "ID"));
     server.server.pause();
-    EXPECT_FALSE(c.try_execute(set("late", pattern(1'000'000)).within(300ms)));
+    EXPECT_FALSE(c.try_execute(set("late", pattern(1'000'000)).within(300ms)).has_value());
     c.close();
     server.server.resume();
     poll_until("its end", [&] { return other.execute(raw<std::string>("CLIENT", "LIST", "ID", id)).empty(); });

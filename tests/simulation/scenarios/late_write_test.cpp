@@ -249,7 +249,7 @@ SCENARIO(a_late_write, is_the_only_reason_for_a_reset) {
     async_client c{settings()};
     call(c, set("k", "start")).value();
     node.stop();
-    EXPECT_FALSE(call(c, set("k", "answered later").within(100ms)));
+    EXPECT_FALSE(call(c, set("k", "answered later").within(100ms)).has_value());
     node.resume();
     call(c, get("k")).value();
     node.connections.hold_packets();
@@ -260,7 +260,7 @@ SCENARIO(a_late_write, is_the_only_reason_for_a_reset) {
     EXPECT_EQ(ending_of(read.get()), "ok");
     EXPECT_EQ(node.connections.reset_by_clients(), 0);
     node.connections.hold_packets();
-    EXPECT_FALSE(call(c, set("k", "old").within(100ms)));
+    EXPECT_FALSE(call(c, set("k", "old").within(100ms)).has_value());
     c.disconnect();
     EXPECT_EQ(node.connections.reset_by_clients(), 1);
 }
@@ -319,9 +319,9 @@ SCENARIO_FOR(a_late_write, holds_a_session_only_until_its_own_reply, const char*
     call(c, set("k", "start")).value();
     async_session own = c.new_session();
     call(own, get("k")).value();
-    EXPECT_FALSE(call(c, set("k", "old").within(20ms)));
+    EXPECT_FALSE(call(c, set("k", "old").within(20ms)).has_value());
     const auto later = start(own, set("k", "new").within(500ms));
-    for (int i = 0; i < 30; ++i) EXPECT_FALSE(call(c, set(others_write, "impatient").within(20ms)));
+    for (int i = 0; i < 30; ++i) EXPECT_FALSE(call(c, set(others_write, "impatient").within(20ms)).has_value());
     EXPECT_EQ(ending_of(later.get()), "ok");
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <valkeyxx/detail/handler_kinds.hpp>
+#include <valkeyxx/detail/wrong_handler.hpp>
 #include <valkeyxx/patterns/detail/event.hpp>
 #include <valkeyxx/result.hpp>
 
@@ -25,9 +26,9 @@ using completion = std::function<void(result<T>, std::exception_ptr)>;
 template <class T>
 using operation = std::function<void(event stop, completion<T> done)>;
 
-/// Completion tokens other than callbacks require #include <valkeyxx/patterns/asio.hpp>.
+/// Starts an operation for a handler that is no plain callback; defined in <valkeyxx/patterns/asio.hpp>.
 template <class T, bool Throws>
-struct valkeyxx_patterns_asio_hpp_must_be_included;
+struct asio_pattern_call;
 
 /// A callback takes a `result<T>`.
 /// @tparam Throws  the signature of a token is `void(std::exception_ptr, T)`, not `void(result<T>)`
@@ -39,8 +40,8 @@ auto start_pattern(boost::asio::io_context& loop, std::type_identity_t<operation
                                   result<T> outcome, const std::exception_ptr&) { (*owned)(std::move(outcome)); });
     } else {
         constexpr bool throws = Throws && !prefers_result<handler_type, T>;
-        return valkeyxx_patterns_asio_hpp_must_be_included<T, throws>::start(loop, std::move(start),
-                                                                             std::forward<Handler>(handler));
+        return call_or_advice<asio_pattern_call<T, throws>, result<T>, handler_type, true>::execute(
+            loop, std::move(start), std::forward<Handler>(handler));
     }
 }
 
