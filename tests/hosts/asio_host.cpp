@@ -15,6 +15,12 @@
 
 namespace {
 
+#ifdef BOOST_ASIO_DISABLE_THREADS
+constexpr bool has_cache_per_thread = false;  // the callback sees and changes that of main()
+#else
+constexpr bool has_cache_per_thread = true;
+#endif
+
 /// The bytes of the cache of freed memory that this program's Asio would use now; empty if there is none.
 std::string cache() {
     using boost::asio::detail::thread_context, boost::asio::detail::thread_info_base;
@@ -31,7 +37,8 @@ void in_own_loop(const auto& work) {
 }
 
 void in_callback() {
-    if (!cache().empty()) throw std::logic_error{"the program's Asio would use the cache of the library's"};
+    if (has_cache_per_thread && !cache().empty())
+        throw std::logic_error{"the program's Asio would use the cache of the library's"};
     in_own_loop([] {});
 }
 
@@ -47,7 +54,7 @@ int main(int argc, char** argv) try {
     bool worked = false;
     in_own_loop([&] {
         const std::string before = cache();
-        worked = use(argv[1], in_callback) && !before.empty() && cache() == before;
+        worked = use(argv[1], in_callback) && !before.empty() && (!has_cache_per_thread || cache() == before);
     });
     return worked ? 0 : 1;
 } catch (const std::exception&) {
