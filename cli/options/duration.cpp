@@ -4,6 +4,8 @@
 
 #include "base/duration_text.hpp"
 
+#include <valkeyxx/time_span.hpp>
+
 namespace valkeyxx::cli {
 
 std::optional<std::chrono::milliseconds> parse_duration(std::string_view text) {
@@ -17,7 +19,7 @@ std::optional<std::chrono::milliseconds> parse_seconds(const std::string& text) 
     char* end = nullptr;
     const std::chrono::duration<double> time{std::strtod(text.c_str(), &end)};
     if (*end != '\0' || time > std::chrono::hours{1000}) return std::nullopt;
-    return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::round<std::chrono::nanoseconds>(time));
+    return time_span{time};
 }
 
 std::string check_seconds(const std::string& text) {

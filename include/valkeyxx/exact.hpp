@@ -6,6 +6,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <format>
 #include <limits>
 #include <type_traits>
 #include <utility>
@@ -76,11 +77,16 @@ class exact {
 
     constexpr operator T() const noexcept { return value_; }
 
-    /// For a member of options that the program changes, such as an offset.
-    constexpr exact& operator+=(exact more) { return *this = value_ + more.value_; }
-    constexpr exact& operator-=(exact less) { return *this = value_ - less.value_; }
-    constexpr exact& operator*=(exact factor) { return *this = value_ * factor.value_; }
-    constexpr exact& operator/=(exact divisor) { return *this = value_ / divisor.value_; }
+    /// For a member of options that the program changes, such as an offset. These compute as C++ does, and the result
+    /// must fit.
+    constexpr exact& operator+=(const auto& more) { return *this = value_ + more; }
+    constexpr exact& operator-=(const auto& less) { return *this = value_ - less; }
+    constexpr exact& operator*=(const auto& factor) { return *this = value_ * factor; }
+    constexpr exact& operator/=(const auto& divisor) { return *this = value_ / divisor; }
+    constexpr exact& operator++() { return *this += 1; }
+    constexpr exact& operator--() { return *this -= 1; }
+    constexpr exact operator++(int) { return std::exchange(*this, value_ + 1); }
+    constexpr exact operator--(int) { return std::exchange(*this, value_ - 1); }
 
   private:
     template <class Number>
@@ -109,7 +115,7 @@ class exact {
 };
 
 /// An `exact` number that limits a count or ends a range. The greatest value of a 64-bit integer, such as `SIZE_MAX` or
-/// `std::string::npos`, means "no limit", and becomes the nearest `T`.
+/// `std::string::npos`, is accepted too, and becomes the nearest `T`.
 template <class T = std::int64_t>
 class upper_limit : public exact<T> {
   public:
@@ -131,3 +137,10 @@ class upper_limit : public exact<T> {
 };
 
 }  // namespace valkeyxx
+
+#if defined(__cpp_lib_format)
+template <class T, class Char>
+struct std::formatter<valkeyxx::exact<T>, Char> : std::formatter<T, Char> {};
+template <class T, class Char>
+struct std::formatter<valkeyxx::upper_limit<T>, Char> : std::formatter<T, Char> {};
+#endif

@@ -22,7 +22,8 @@ std::optional<double> size_of(std::string_view text) noexcept {
                                                 is_hex ? std::chars_format::hex : std::chars_format::general);
     if (failure == std::errc::invalid_argument || end != text.data() + text.size() || !(size >= 0)) return std::nullopt;
     if (failure == std::errc{}) return size;
-    const bool is_tiny = text.contains('-') || text.starts_with('0') || text.starts_with('.');
+    const bool has_exponent = text.find_first_of(is_hex ? "pP" : "eE") != std::string_view::npos;
+    const bool is_tiny = has_exponent ? text.contains('-') : text.starts_with('0') || text.starts_with('.');
     return is_tiny ? std::numeric_limits<double>::min() : longest_ms + 1;
 }
 

@@ -100,7 +100,7 @@ command<migrated> migrate(std::string_view host, exact<std::uint16_t> port, cons
     if (keys.empty()) refuse("MIGRATE: there are no keys");
     if (options.password.empty() && !options.username.empty()) refuse("MIGRATE: a username without a password");
     // The server takes 0 for its default of one second, and passes the time to the system as an int.
-    const auto limit = std::min<std::int64_t>(detail::milliseconds_to_block(timeout), std::numeric_limits<int>::max());
+    const auto limit = std::clamp<std::int64_t>(timeout.count(), 0, std::numeric_limits<int>::max());
     arguments args{host, port, "", options.database, limit};
     args.when(options.keep, "COPY");
     args.when(options.replace, "REPLACE");

@@ -27,8 +27,8 @@ double seconds(std::chrono::nanoseconds time) {
 }
 
 log_options bounded(log_options options) {
-    options.period = std::min<std::chrono::milliseconds>(options.period, telemetry::for_ever);
-    options.slower_than = std::min<std::chrono::milliseconds>(options.slower_than, telemetry::for_ever);
+    options.period = std::clamp<time_span>(options.period, -telemetry::for_ever, telemetry::for_ever);
+    options.slower_than = std::clamp<time_span>(options.slower_than, -telemetry::for_ever, telemetry::for_ever);
     return options;
 }
 

@@ -89,7 +89,7 @@ metrics::metrics(metrics_options options) {
         }
         throw exception{error{errc::invalid_argument, "a label cannot be called \"" + name + "\""}};
     }
-    options.forget_after = std::min<time_span>(options.forget_after, telemetry::for_ever);
+    options.forget_after = std::clamp<time_span>(options.forget_after, -telemetry::for_ever, telemetry::for_ever);
     state_ = std::make_unique<state>(std::move(options));
 }
 

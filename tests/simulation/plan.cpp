@@ -89,7 +89,8 @@ void draw_client(plan& p, dice& random) {
     c.suspect_after = ms(50, 600);
     // Nobody sets times that an ordinary way there and back exceeds.
     using std::chrono::milliseconds;
-    c.connect_timeout = std::max<time_span>(c.connect_timeout, std::chrono::ceil<milliseconds>(p.wire.name_lookup + 20 * p.far));
+    c.connect_timeout =
+        std::max<time_span>(c.connect_timeout, std::chrono::ceil<milliseconds>(p.wire.name_lookup + 20 * p.far));
     c.suspect_after = std::max<time_span>(c.suspect_after, std::chrono::ceil<milliseconds>(10 * p.far));
     if (random.percent(40)) c.reads = static_cast<read_from>(random.between(0, 5));
     if (c.reads == read_from::same_zone || random.percent(10)) {

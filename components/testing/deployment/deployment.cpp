@@ -263,7 +263,7 @@ int deployment::lost_replies() const {
     return state_->losses.count();
 }
 
-void deployment::delay(const endpoint& node, std::chrono::milliseconds time) {
+void deployment::delay(const endpoint& node, time_span time) {
     if (time.count() < 0 || time > std::chrono::hours{24}) {
         throw std::invalid_argument{"the delay is " + std::to_string(time.count()) + " ms, but must be from 0 to 24 h"};
     }

@@ -84,7 +84,7 @@ reply reply::close() {
     return made;
 }
 
-reply reply::after(std::chrono::milliseconds delay) const {
+reply reply::after(time_span delay) const {
     reply later = *this;
     // Longer than any test, and short enough to be added to a clock's time.
     later.delay_ = std::clamp<std::chrono::milliseconds>(delay, {}, std::chrono::hours{24 * 365});

@@ -33,11 +33,12 @@ double time_factor() {
     return factor;
 }
 
-std::chrono::milliseconds stretched(std::chrono::milliseconds limit) {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(limit * time_factor());
+std::chrono::milliseconds stretched(time_span limit) {
+    constexpr time_span for_ever = std::chrono::years{1};
+    return std::clamp<time_span>(limit * time_factor(), -for_ever, for_ever);
 }
 
-void poll_until(std::string_view what, const std::function<bool()>& done, std::chrono::milliseconds limit) {
+void poll_until(std::string_view what, const std::function<bool()>& done, time_span limit) {
     const auto begin = clock::now();
     const auto end = begin + stretched(limit);
     std::string last_error;

@@ -126,8 +126,8 @@ template <class... More>
 [[nodiscard]] command<std::int64_t> hincrby(std::string_view key, const argument& field, exact<std::int64_t> summand);
 
 /// As hincrby, for floating-point numbers. Errors: ERR if the value is not a number, or if the result is infinite or
-/// not a number; `unexpected_reply` if the result is stored, but out of the range of a double. `as<std::string>()`
-/// returns it.
+/// not a number; `unexpected_reply` if the result is stored, but out of the range of a double, or an integer that a
+/// double would round. `as<std::string>()` returns it.
 /// Source: https://valkey.io/commands/hincrbyfloat
 [[nodiscard]] command<double> hincrbyfloat(std::string_view key, const argument& field, exact<double> summand);
 

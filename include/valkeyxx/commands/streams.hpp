@@ -176,7 +176,7 @@ template <std::convertible_to<std::string_view>... More>
 
 /// Options of XCLAIM.
 struct xclaim_options {
-    /// The time since the last delivery to store; the default is 0. Not together with `delivered_at`.
+    /// The time since the last delivery to store, at most 50 years; the default is 0. Not together with `delivered_at`.
     std::optional<time_span> idle = {};
     /// The time of the last delivery to store.
     std::optional<unix_time> delivered_at = {};

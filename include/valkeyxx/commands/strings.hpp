@@ -136,8 +136,8 @@ template <encoded_type Encoded>
 [[nodiscard]] command<std::int64_t> incrby(std::string_view key, exact<std::int64_t> summand);
 
 /// As incr, for floating-point numbers. Errors: ERR if the value is not a number, or if the result is infinite or not a
-/// number; `unexpected_reply` if the result is stored, but out of the range of a double. `as<std::string>()` returns
-/// it.
+/// number; `unexpected_reply` if the result is stored, but out of the range of a double, or an integer that a
+/// double would round. `as<std::string>()` returns it.
 /// Source: https://valkey.io/commands/incrbyfloat
 [[nodiscard]] command<double> incrbyfloat(std::string_view key, exact<double> summand);
 

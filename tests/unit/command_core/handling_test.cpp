@@ -70,7 +70,7 @@ TEST(handling, time_to_wait_is_read_as_servers_read_it) {
     EXPECT_EQ(blocks({"BLPOP", "a", "0x10"}), 16s);
     EXPECT_EQ(blocks({"BLPOP", "a", "+0X1.8p1"}), 3s);
     EXPECT_EQ(blocks({"BLPOP", "a", "5."}), 5s);
-    for (const char* const none : {"-0", "0x0", "0e999", "1e400", "Infinity"}) {
+    for (const char* const none : {"-0", "0x0", "0e999", "0.5e999", "Infinity"}) {
         EXPECT_EQ(blocks({"BLPOP", "a", none}), for_ever) << none;
     }
     for (const char* const over : {"-1", "-0.001", "-1e-400", "-0x.001", "-inf", "1e-400", "0.0001"}) {

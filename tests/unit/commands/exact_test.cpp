@@ -93,6 +93,8 @@ TEST(exact, arithmetic_on_an_option_is_checked_too) {
     EXPECT_EQ(small, 255);
     EXPECT_THROW(small += 1, exception);
     EXPECT_THROW(small *= 0.5, exception);
+    EXPECT_EQ(small--, 255);
+    EXPECT_EQ(std::format("{:04}", small *= 0.5), "0127");
 }
 
 }  // namespace

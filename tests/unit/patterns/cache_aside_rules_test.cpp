@@ -61,14 +61,9 @@ TEST(cache_aside_rules, one_more_caller_leads_after_each_lease) {
 
 TEST(cache_aside_rules, options_out_of_range_are_refused) {
     EXPECT_EQ(checked({.ttl = std::chrono::seconds::max()}).ttl, std::chrono::years{10});
-    const std::vector<cache_aside_options> wrong{{.ttl = 0s},
-                                                 {.absent_ttl = -1s},
-                                                 {.jitter_percent = 100},
-                                                 {.stale_for = -1s},
-                                                 {.confirmed_by = -1},
-                                                 {.load_lease = 0s},
-                                                 {.timeout = 0s},
-                                                 {.invalidation_timeout = 0s}};
+    const std::vector<cache_aside_options> wrong{
+        {.ttl = 0s},          {.absent_ttl = -1s}, {.jitter_percent = 100}, {.stale_for = -1s},
+        {.confirmed_by = -1}, {.load_lease = 0s},  {.timeout = 0s},         {.invalidation_timeout = 0s}};
     for (const auto& options : wrong) EXPECT_THROW(static_cast<void>(checked(options)), exception);
 }
 

@@ -15,6 +15,7 @@
 
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/testing/command_pattern.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::testing {
 
@@ -116,7 +117,7 @@ class deployment {
 
     /// Each round trip between a client and the node takes so much longer, by up to 24 hours. Zero ends it. A delayed
     /// command can still run after its caller has timed out. The handshake is delayed too, but replication is not.
-    void delay(const endpoint& node, std::chrono::milliseconds time);
+    void delay(const endpoint& node, time_span time);
     /// Resets the connections of all clients, to all nodes or to one.
     void cut_connections();
     void cut_connections(const endpoint& node);

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include <valkeyxx/detail/requirements.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::testing {
 
@@ -21,11 +22,10 @@ struct give_up : std::runtime_error {
 double time_factor();
 
 /// `limit` multiplied by time_factor().
-std::chrono::milliseconds stretched(std::chrono::milliseconds limit);
+std::chrono::milliseconds stretched(time_span limit);
 
 /// Returns as soon as `done` returns true. An exception counts as false. After `stretched(limit)`, throws
 /// std::runtime_error, which names `what` and the last exception.
-void poll_until(std::string_view what, const std::function<bool()>& done,
-                std::chrono::milliseconds limit = std::chrono::seconds{15});
+void poll_until(std::string_view what, const std::function<bool()>& done, time_span limit = std::chrono::seconds{15});
 
 }  // namespace valkeyxx::testing

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <valkeyxx/testing/deployment.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::testing {
 
@@ -31,7 +32,7 @@ enum class fault_kind : std::uint8_t {
 struct random_fault_options {
     int threads = 4;  ///< 1 to 1,000
     /// Faults begin until this time has passed, and each kind has come once.
-    std::chrono::milliseconds duration{0};
+    time_span duration = {};
     /// The environment variable VALKEYXX_TEST_SEED has precedence. Without both, the seed is random.
     std::optional<std::uint64_t> seed{};
     /// Empty: all that the deployment allows, except fill_memory, and except kill_primary if there are no replicas.

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <valkeyxx/detail/requirements.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::testing {
 
@@ -52,7 +53,7 @@ class reply {
     static reply close();
 
     /// The same, but so much later. Later replies on the same connection wait for it.
-    [[nodiscard]] reply after(std::chrono::milliseconds delay) const;
+    [[nodiscard]] reply after(time_span delay) const;
 
   private:
     friend struct reply_access;
