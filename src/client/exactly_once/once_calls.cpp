@@ -30,6 +30,10 @@ features::key_places once_calls::key_places() const {
     return may_be_proxy(server) ? by_proxy : by_slot;
 }
 
+bool once_calls::may_meet_cluster() const {
+    return engine_.is_undecided() || (engine_.may_become_cluster() && key_places() == features::key_places::unknown);
+}
+
 features::sharing_scope once_calls::sharing_scope() const {
     if (!engine_.one_shard()) return {.is_cluster = true};
     const features::key_places places = key_places();

@@ -35,6 +35,8 @@ class once_calls {
         return peer_at(node) != protocol::peer_kind::one_server;
     }
     [[nodiscard]] features::key_places key_places() const;
+    /// Whether the server may still turn out to be a node of a cluster, since it has not been connected yet.
+    [[nodiscard]] bool may_meet_cluster() const;
     /// For separate calls that share a request. Requires a topology.
     [[nodiscard]] features::sharing_scope sharing_scope() const;
     /// Whether a pipeline tries features::join_slots(). It also does before the first handshake: no attempt runs

@@ -121,7 +121,7 @@ std::vector<features::once_group> batch::make_groups() const {
     const clients::once_calls& once = clients::once_of(*engine_);
     const auto which = engine_->runs_once() ? features::once_scope::writes : features::once_scope::marked;
     // Groups by slot are right for a single server, too.
-    auto groups = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided(), once.key_places());
+    auto groups = features::group_once(all, which, engine_->one_shard() && !once.may_meet_cluster(), once.key_places());
     if (!once.joins_slots() || std::ranges::none_of(all, &features::once_member::is_confirmed)) return groups;
     return features::join_slots(all, std::move(groups));
 }

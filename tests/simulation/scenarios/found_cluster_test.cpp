@@ -90,6 +90,40 @@ SCENARIO_FOR(found_cluster, divides_exactly_once_writes_by_slot, client_kind kin
     EXPECT_EQ(call(second, del("a", "b", "c")).value(), 3);
 }
 
+SCENARIO_FOR(found_cluster, runs_a_first_pipeline_with_commands_for_several_slots, client_kind kind, synchronous,
+             asynchronous) {
+    deployment servers{three_shards};
+    pipeline batch;
+    for (const char* const key : {"a", "b", "a", "c"}) batch.add(incr(key).exactly_once());
+    const auto found = batch.add(exists("a", "b", "c"));
+    const auto counted = batch.add(get("a"));
+    const auto removed = batch.add(del("a", "b", "c"));
+    const auto again = batch.add(decr("a").exactly_once());
+    batch.add(del("a"));
+    for (const char* const options : {"", "repeat=exactly_once", "repeat=exactly_once&confirmed_by=1"}) {
+        SCOPED_TRACE(options);
+        either_client c{kind, plain(servers, options)};
+        const pipeline_result done = call(c, batch);
+        done.throw_first_error();
+        EXPECT_EQ(done[found].value(), 3);
+        EXPECT_EQ(done[counted].value(), "2");
+        EXPECT_EQ(done[removed].value(), 3);
+        EXPECT_EQ(done[again].value(), -1);
+    }
+}
+
+SCENARIO_FOR(found_cluster, leaves_a_known_single_server_one_script_call_for_all_slots, const std::string& options,
+             "repeat=exactly_once", "repeat=exactly_once&cluster=no") {
+    deployment servers{one_server};
+    client c{plain(servers, options)};
+    if (!options.contains("cluster=no")) c.connect();
+    pipeline batch;
+    for (const char* const key : {"a", "b", "c"}) batch.add(incr(key));
+    const auto removed = batch.add(del("a", "b", "c"));
+    EXPECT_EQ(c.execute(batch)[removed].value(), 3);
+    EXPECT_EQ(servers.count_of("EVAL") + servers.count_of("EVALSHA"), 1);
+}
+
 SCENARIO(found_cluster, connects_although_another_shard_is_down) {
     deployment servers{three_shards};
     servers.primary(2).crash();
