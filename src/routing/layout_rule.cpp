@@ -15,6 +15,11 @@ bool shows_cluster(const command_facts& command, std::string_view reply, int pro
     return protocol == 2 && !may_be_made_up && read_error_of(command, reply, retry_on::everything).by_cluster();
 }
 
+std::string_view refusal_by_cluster(const command_facts& script_call) noexcept {
+    if (script_call.route == key_route::slot) return {};
+    return "CROSSSLOT the server is a node of a cluster, and the keys are of several slots";
+}
+
 error with_way_to_seed(const error& why) {
     if (why != errc::cannot_connect && why != errc::timed_out && why != errc::no_topology) return why;
     return error{{.code = why.which(),

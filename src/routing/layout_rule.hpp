@@ -44,6 +44,10 @@ inline constexpr const char* server_is_in_cluster = "the server has turned out t
 /// @param protocol  of the connection
 [[nodiscard]] bool shows_cluster(const command_facts& command, std::string_view reply, int protocol);
 
+/// The reply that a node of a cluster would give to a script call that a client has made for a single server; empty if
+/// the node would take it. The client does not send such a call, and divides it as after that reply.
+[[nodiscard]] std::string_view refusal_by_cluster(const command_facts& script_call) noexcept;
+
 /// For a call that was not sent, of a client that has found its cluster by itself, and has never reached the node of
 /// that call. If the error is about reaching a node, this adds how to use only the server in the URL.
 [[nodiscard]] error with_way_to_seed(const error& why);

@@ -135,8 +135,9 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
         const bool is_unsent_call = r.is_from_user() && ran == executed::no;
         error named = is_unsent_call ? base::naming_refused_login(why, obstacle_of(router(), r, why)) : why;
         // With only the seed, a change of users would succeed, and miss the other nodes.
-        if (is_unsent_call && has_become_cluster_ && !has_reached_node_of(r) &&
-            !routing::must_reach_all(*r.facts().info))
+        const routing::attempt& tried = r.route.attempt;
+        const routing::node_id node = tried.has_slot() ? router().primary(tried.slot()) : tried.at();
+        if (is_unsent_call && misses_found_cluster({&node, 1}) && !routing::must_reach_all(*r.facts().info))
             named = routing::with_way_to_seed(named);
         return named.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
                           r.route.attempt.sends(), ran);
@@ -145,15 +146,11 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
     }
 }
 
-bool engine::has_reached_node_of(const request& r) const noexcept {
-    const routing::attempt& tried = r.route.attempt;
-    const routing::node_id node = tried.has_slot() ? router().primary(tried.slot()) : tried.at();
-    return router().ready() && (node == routing::no_node || has_connected_to(node));
-}
-
-bool engine::misses_found_cluster() const noexcept {
-    const auto is_reached = [this](routing::node_id node) { return has_connected_to(node); };
-    return has_become_cluster_ && (!router().ready() || !std::ranges::all_of(router().heads(), is_reached));
+bool engine::misses_found_cluster(std::span<const routing::node_id> nodes) const noexcept {
+    const auto is_reached = [this](routing::node_id node) {
+        return node == routing::no_node || has_connected_to(node);
+    };
+    return has_become_cluster_ && (!router().ready() || !std::ranges::all_of(nodes, is_reached));
 }
 
 error engine::end_reason() const noexcept {
@@ -229,7 +226,7 @@ void engine::decide_layout(const detail::server_kind& servers) {
 
 void engine::go_on_in_layout() noexcept {
     hooks::layout_decided(*this);
-    order_.start_in_cluster();
+    order_.route_waiting_again();
     topology_.begin();
     limits_.layout_is_decided();
 }

@@ -206,8 +206,8 @@ class engine final : public connection_context {
     void decide_layout(const detail::server_kind& servers);
     /// Whether it was made for a single server.
     [[nodiscard]] bool has_become_cluster() const noexcept { return has_become_cluster_; }
-    /// The same, and it has never reached some primary of its cluster.
-    [[nodiscard]] bool misses_found_cluster() const noexcept;
+    /// The same, and it has no topology yet, or has never reached one of these nodes.
+    [[nodiscard]] bool misses_found_cluster(std::span<const routing::node_id> nodes) const noexcept;
     /// The calls that have waited go on.
     void go_on_in_layout() noexcept;
     /// Ends every request with `client_closed` and refuses new ones. Pops that were sent may end later, and with their
@@ -225,7 +225,6 @@ class engine final : public connection_context {
 
   private:
     void submit_tracked(request& r) noexcept;
-    [[nodiscard]] bool has_reached_node_of(const request& r) const noexcept;
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept;

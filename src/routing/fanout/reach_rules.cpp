@@ -4,6 +4,11 @@
 
 namespace valkeyxx::routing {
 
+bool needs_target(const listed_command& command, cluster_traits cluster) noexcept {
+    if (command.id == command_id::cluster_forget) return cluster.keeps_forget_to_itself;
+    return may_need_target(command) && cluster.may_have_several_shards;
+}
+
 error target_is_missing(const listed_command& command) {
     const char* const what =
         command.id == command_id::scan ? "it sees the keys of one shard only: use valkeyxx::scan for all keys, or add "

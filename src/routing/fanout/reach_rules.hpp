@@ -17,6 +17,13 @@ namespace valkeyxx::routing {
     return command.reach == command_reach::acts_on_node || command.id == command_id::scan ||
            command.id == command_id::cluster_forget;
 }
+/// What a client knows of its cluster.
+struct cluster_traits {
+    bool may_have_several_shards = false;
+    bool keeps_forget_to_itself = false;  ///< a node does not tell the others of CLUSTER FORGET
+};
+/// Whether such a command fails in this cluster unless the user has chosen its node.
+[[nodiscard]] bool needs_target(const listed_command& command, cluster_traits cluster) noexcept;
 [[nodiscard]] error target_is_missing(const listed_command& command);
 /// The first such command between MULTI and EXEC; nullptr: there is none.
 [[nodiscard]] const listed_command* first_needing_target(std::string_view transaction);

@@ -11,6 +11,7 @@
 #include "cli/common/split.hpp"
 #include "cli/connection/command_scope.hpp"
 #include "command_core/table.hpp"
+#include "routing/fanout/reach_rules.hpp"
 
 namespace valkeyxx::cli::command_scope_test {
 
@@ -51,6 +52,18 @@ TEST(command_scope, a_cluster_needs_a_choice_whatever_is_named) {
             EXPECT_THAT(found.refusal, HasSubstr("--all-primaries"));
             EXPECT_THAT(found.refusal, Not(HasSubstr("secret")));
             EXPECT_EQ(placed(line, in_file(now, on_all_primaries())).where, place::group) << line;
+        }
+    }
+}
+
+// Otherwise the user would get the library's advice, which is about C++.
+TEST(command_scope, asks_for_a_node_where_the_library_needs_a_target) {
+    for (const listed_command& command : command_table()) {
+        const placement found = placed(command.name, unnamed);
+        if (routing::needs_target(command, {.may_have_several_shards = true})) {
+            EXPECT_THAT(found.refusal, HasSubstr("--node")) << command.name;
+        } else if (found.refusal.contains("needs a node")) {  // for a reason that also holds outside a cluster
+            EXPECT_EQ(placed(command.name, service).where, place::refused) << command.name;
         }
     }
 }

@@ -149,7 +149,8 @@ error not_in_time(clients::subscriber_queue& queue, std::chrono::milliseconds ti
         text += "; the last error was: " + hub->last_problem()->message();
     }
     error late{errc::timed_out, std::move(text)};
-    if (awaits_readiness && engine->misses_found_cluster()) late = routing::with_way_to_seed(late);
+    if (awaits_readiness && engine->misses_found_cluster(engine->router().heads()))
+        late = routing::with_way_to_seed(late);
     return base::naming_refused_login(late, awaits_readiness ? &late : nullptr);
 }
 

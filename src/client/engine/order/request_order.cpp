@@ -419,7 +419,7 @@ request& request_order::take_first(retry_queue::group& from) noexcept {
 }
 
 // No request is sent before the topology arrives, so each one has its sequences again by then.
-void request_order::start_in_cluster() noexcept {
+void request_order::route_waiting_again() noexcept {
     retry_queue::group outdated;
     retries_.for_each([&](order_entry& e) {
         e.who.route.attempt.is_for_one_shard() ? retry_queue::splice(e, outdated) : release(e);

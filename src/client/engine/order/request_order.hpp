@@ -93,8 +93,8 @@ class request_order {
         });
         while (!taken.empty()) use(take_first(taken));
     }
-    /// The single server has turned out to be a node of a cluster. All requests in the retry queue are routed again.
-    void start_in_cluster() noexcept;
+    /// The layout has been decided, or has changed. All requests in the retry queue are routed again.
+    void route_waiting_again() noexcept;
     /// All requests in the retry queue fail.
     void fail_all(const error& why) noexcept;
     /// A refresh of the topology has ended.

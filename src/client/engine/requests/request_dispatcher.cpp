@@ -108,9 +108,11 @@ bool request_dispatcher::lacks_target(const request& r, routing::node_id node) c
     const bool is_chosen =
         r.route.pinned != routing::no_node || r.route.shard != routing::no_node || router.is_chosen(node);
     if (engine_.one_shard() || is_chosen || !r.is_from_user()) return false;
-    if (r.facts().info->id != command_id::cluster_forget) return router.has_several_shards() || !router.ready();
     const connection* const sample = router.ready() ? engine_.nodes().shared_connection(router.told_by()) : nullptr;
-    return sample != nullptr && sample->greeting().server().keeps_forget_to_itself();
+    return routing::needs_target(
+        *r.facts().info,
+        {.may_have_several_shards = router.has_several_shards() || !router.ready(),
+         .keeps_forget_to_itself = sample != nullptr && sample->greeting().server().keeps_forget_to_itself()});
 }
 
 void request_dispatcher::start_in_cluster(request& r) {

@@ -180,9 +180,7 @@ bool request_preparer::prepare_for_cluster(request& r) {
         engine_.fail(r, base::brief_error(errc::connection_lost, routing::server_is_in_cluster), executed::no);
         return false;
     }
-    if (r.is_wrapped() && r.facts().route != key_route::slot) {  // Its call divides it, as after that refusal.
-        constexpr std::string_view refusal =
-            "CROSSSLOT the server is a node of a cluster, and the keys are of several slots";
+    if (const auto refusal = routing::refusal_by_cluster(r.facts()); r.is_wrapped() && !refusal.empty()) {
         static_cast<void>(r.wrapped()->refused(refusal));
         engine_.fail(r, resp::read_server_error(refusal), executed::no);
         return false;
