@@ -1,6 +1,7 @@
 // The handshake, with OpenSSL.
 #include "cli/doctor/certificate_probe.hpp"
 
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 
 #include <algorithm>
@@ -38,6 +39,7 @@ std::optional<double> read_certificate_life(const std::string& server_name, cons
     if (session == nullptr) return std::nullopt;
     SSL_set_bio(session, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
     if (!server_name.empty()) SSL_set_tlsext_host_name(session, server_name.c_str());
+    ERR_clear_error();  // SSL_get_error() would report the failure of an earlier probe
     while (SSL_get_error(session, SSL_connect(session)) == SSL_ERROR_WANT_READ && !shortest_life(session)) {
         std::array<char, 4096> out{};
         std::size_t size = 0;

@@ -76,7 +76,7 @@ class tls_layer {
     std::error_code failure_of(int returned) noexcept;
     std::size_t decrypt(std::span<char> into) noexcept;
     [[nodiscard]] transfer outcome_of_read(std::size_t bytes) const noexcept;
-    tls_progress refusal();
+    tls_progress refusal(std::error_code failure);
 
     std::shared_ptr<ssl_ctx_st> context_;
     tls_socket socket_;
@@ -87,6 +87,7 @@ class tls_layer {
     std::size_t pending_ = 0;       // bytes in the record that encrypt() has begun, and that is not sent completely
     std::string staple_problem_;    // why the check of the OCSP response has ended the handshake
     std::string name_;              // the host name or address that the certificate has to be for
+    std::string bundle_flaw_;       // see system_authorities::flaw()
     bool has_server_name_ = false;  // name_ is tls_options::server_name
     bool has_rest_ = false;         // of a decrypted record, in OpenSSL
     bool is_encrypted_ = false;     // the pending bytes

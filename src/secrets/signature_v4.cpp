@@ -1,6 +1,5 @@
 #include "secrets/signature_v4.hpp"
 
-#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/sha.h>
 
@@ -8,6 +7,7 @@
 #include <cstdio>
 
 #include "base/hex.hpp"
+#include "io/tls/error_queue.hpp"
 
 namespace valkeyxx::secrets {
 namespace {
@@ -43,7 +43,8 @@ class sha256_digests {
   public:
     std::string hash(std::string_view data) {
         std::string digest(SHA256_DIGEST_LENGTH, '\0');
-        if (EVP_Q_digest(nullptr, "SHA256", nullptr, data.data(), data.size(), bytes(digest), nullptr) != 1) fail();
+        if (EVP_Q_digest(nullptr, "SHA256", nullptr, data.data(), data.size(), bytes(digest), nullptr) != 1)
+            failed_ = true;
         return digest;
     }
     std::string hmac(std::string_view key, std::string_view data) {
@@ -51,7 +52,7 @@ class sha256_digests {
         const auto* const input = reinterpret_cast<const unsigned char*>(data.data());
         if (EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr, key.data(), key.size(), input, data.size(),
                       bytes(digest), digest.size(), nullptr) == nullptr) {
-            fail();
+            failed_ = true;
         }
         return digest;
     }
@@ -59,11 +60,8 @@ class sha256_digests {
 
   private:
     static unsigned char* bytes(std::string& of) noexcept { return reinterpret_cast<unsigned char*>(of.data()); }
-    void fail() noexcept {
-        ERR_clear_error();
-        failed_ = true;
-    }
 
+    io::clean_error_queue clean_;
     bool failed_ = false;
 };
 

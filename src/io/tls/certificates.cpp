@@ -11,17 +11,21 @@
 #include <new>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "io/tls/pem.hpp"
 
 namespace valkeyxx::io {
 
+std::string reason_of(unsigned long code) {
+    const char* const reason = ERR_reason_error_string(code);
+    return reason != nullptr ? reason : "error " + std::to_string(code);
+}
+
 std::string last_reason() {
     const auto code = ERR_peek_last_error();
     ERR_clear_error();
-    if (code == 0) return "unknown reason";
-    const char* const reason = ERR_reason_error_string(code);
-    return reason != nullptr ? reason : "error " + std::to_string(code);
+    return code == 0 ? "unknown reason" : reason_of(code);
 }
 
 std::filesystem::path path_of(const std::string& utf8) {
@@ -66,55 +70,65 @@ void* for_password(const tls_options& o) {
     return const_cast<tls_options*>(&o);  // OpenSSL takes no pointer to const; password() only reads
 }
 
-// Also one with BEGIN TRUSTED CERTIFICATE.
-certificate next_certificate(BIO* from) {
-    return certificate{PEM_read_bio_X509_AUX(from, nullptr, nullptr, nullptr)};
+// At least one. The error is the reason alone.
+result<std::vector<certificate>> read_certificates(const std::string& pem) {
+    const auto found = certificates_in(pem);
+    if (!found) return found.error();
+    std::vector<certificate> all;
+    for (const pem_block& block : *found) {
+        // This also reads BEGIN TRUSTED CERTIFICATE. Its function for passwords keeps OpenSSL from the terminal.
+        const auto no_password = [](char*, int, int, void*) { return -1; };
+        if (!all.emplace_back(PEM_read_bio_X509_AUX(text(block.text).get(), nullptr, no_password, nullptr))) {
+            return error{errc::invalid_argument, "line " + std::to_string(block.line) +
+                                                     ": this certificate is damaged (" + last_reason() +
+                                                     "); copy it again"};
+        }
+    }
+    return all;
 }
 
-// Call this after the first certificate, when next_certificate() has returned null: there are no more, or the next one
-// cannot be read. OpenSSL makes the same difference for files.
-result<void> all_were_read(const std::string& option) {
-    const auto code = ERR_peek_last_error();
-    const bool no_more = ERR_GET_LIB(code) == ERR_LIB_PEM && ERR_GET_REASON(code) == PEM_R_NO_START_LINE;
-    const auto reason = last_reason();
-    if (no_more) return {};
-    return bad_tls(option + ": a certificate after the first one cannot be read: " + reason);
+// The error is the reason alone.
+result<void> add_to_store(X509_STORE* store, const std::string& pem) {
+    const auto all = read_certificates(pem);
+    if (!all) return all.error();
+    for (const certificate& each : *all) {
+        if (X509_STORE_add_cert(store, each.get()) != 1) return error{errc::invalid_argument, last_reason()};
+    }
+    return {};
 }
 
 // The PEM that the options give as a file or as text.
 struct pem_source {
     std::string pem;
-    std::string name;       // for errors
-    std::string when_none;  // how the error begins if it has nothing of the wanted kind
+    std::string name;  // for errors
+    std::string what;  // "certificate", for example
+
+    [[nodiscard]] error unusable(const std::string& why) const {
+        return bad_tls("no " + what + " can be read from " + name + ": " + why);
+    }
 };
 
-// @param what  "certificate", for example
 result<pem_source> from_file(const std::string& option, const std::string& path, const std::string& what,
                              reading when) {
-    pem_source source{.pem = {}, .name = named_file(option, path), .when_none = {}};
-    source.when_none = "no " + what + " can be read from " + source.name + ": ";
+    pem_source source{.pem = {}, .name = named_file(option, path), .what = what};
     auto bytes = read_secret_file(path, of_pem_file, when);
-    if (!bytes) return bad_tls(source.when_none + bytes.error().text());
+    if (!bytes) return source.unusable(bytes.error().text());
     source.pem = *std::move(bytes);
     return source;
 }
 
-// Why OpenSSL has just found no certificate in the text.
-std::string why_none(const std::string& pem) {
-    const auto of_openssl = last_reason();
-    const auto why = why_not_pem(pem, "CERTIFICATE");
-    return why.empty() ? of_openssl : why;
+// For the client's certificate and key. @param option  that for the text
+result<pem_source> from_file_or_text(const std::string& option, const std::string& path, const std::string& pem,
+                                     const std::string& what, reading when) {
+    if (path.empty()) return pem_source{.pem = pem, .name = option, .what = what};
+    if (!pem.empty()) return bad_tls("both " + option + " and " + option + "_file are set; leave one of them out");
+    return from_file(option + "_file", path, what, when);
 }
 
 result<void> add_authorities(SSL_CTX* c, const pem_source& source) {
-    const bio from = text(source.pem);
-    int found = 0;
-    while (const certificate each = next_certificate(from.get())) {
-        if (X509_STORE_add_cert(SSL_CTX_get_cert_store(c), each.get()) != 1)
-            return bad_tls(source.name + ": " + last_reason());
-        ++found;
-    }
-    return found == 0 ? bad_tls(source.when_none + why_none(source.pem)) : all_were_read(source.name);
+    const auto added = add_to_store(SSL_CTX_get_cert_store(c), source.pem);
+    if (!added) return source.unusable(added.error().text());
+    return {};
 }
 
 result<void> add_directory(SSL_CTX* c, const tls_options& o) {
@@ -144,30 +158,34 @@ result<void> trust(SSL_CTX* c, const tls_options& o, reading when) {
         if (auto added = add_directory(c, o); !added) return added;
     }
     if (o.ca_certificates.empty()) return {};
-    return add_authorities(c, {o.ca_certificates, "ca_certificates", "ca_certificates has no certificate in PEM: "});
+    return add_authorities(c, {.pem = o.ca_certificates, .name = "ca_certificates", .what = "certificates"});
+}
+
+result<void> add_bundle(X509_STORE* store, const std::string& path) {
+    const auto pem = read_secret_file(path, of_pem_file, reading::again);
+    if (!pem) return pem.error();
+    return add_to_store(store, *pem);
 }
 
 namespace {
 
 result<void> use_certificate(SSL_CTX* c, const tls_options& o, reading when) {
-    const auto source = o.certificate_file.empty()
-                            ? pem_source{o.certificate, "certificate", "certificate is not in PEM: "}
-                            : from_file("certificate_file", o.certificate_file, "certificate", when);
+    const auto source = from_file_or_text("certificate", o.certificate_file, o.certificate, "certificate", when);
     if (!source) return source.error();
-    const bio from = text(source->pem);
-    const certificate own = next_certificate(from.get());
-    if (!own) return bad_tls(source->when_none + why_none(source->pem));
-    if (SSL_CTX_use_certificate(c, own.get()) != 1) return bad_tls(source->name + ": " + last_reason());
-    while (const certificate between = next_certificate(from.get())) {
-        if (SSL_CTX_add1_chain_cert(c, between.get()) != 1) return bad_tls(source->name + ": " + last_reason());
+    const auto chain = read_certificates(source->pem);
+    if (!chain) return source->unusable(chain.error().text());
+    for (const certificate& each : *chain) {
+        const bool is_own = &each == &chain->front();
+        if ((is_own ? SSL_CTX_use_certificate(c, each.get()) : SSL_CTX_add1_chain_cert(c, each.get())) != 1)
+            return bad_tls(source->name + ": " + last_reason());
     }
-    return all_were_read(source->name);
+    return {};
 }
 
 // Why the key cannot be read.
 std::string why_no_key(const std::string& pem, const tls_options& o) {
     auto of_openssl = last_reason();
-    if (auto why = why_not_pem(pem, "PRIVATE KEY"); !why.empty()) return why;
+    if (!pem.contains("PRIVATE KEY-----")) return "it has no PRIVATE KEY";
     if (!is_encrypted(pem)) return of_openssl;
     return o.private_key_password.empty()
                ? "it is encrypted, and no password is given (private_key_password, in a URL tls_key_password)"
@@ -177,13 +195,14 @@ std::string why_no_key(const std::string& pem, const tls_options& o) {
 
 // The error never shows the key.
 result<void> use_key(SSL_CTX* c, const tls_options& o, reading when) {
-    const auto source = o.private_key_file.empty()
-                            ? pem_source{o.private_key, "private_key", "no key can be read from private_key: "}
-                            : from_file("private_key_file", o.private_key_file, "key", when);
+    const auto source = from_file_or_text("private_key", o.private_key_file, o.private_key, "key", when);
     if (!source) return source.error();
-    const bio from = text(source->pem);
-    const key own{PEM_read_bio_PrivateKey(from.get(), nullptr, password, for_password(o))};
-    if (!own) return bad_tls(source->when_none + why_no_key(source->pem, o));
+    const auto found = blocks_in(source->pem);
+    if (!found) return source->unusable(found.error().text());
+    std::string pem;  // OpenSSL chooses the block, since its providers have labels of their own
+    for (const pem_block& block : *found) pem += block.text;
+    const key own{PEM_read_bio_PrivateKey(text(pem).get(), nullptr, password, for_password(o))};
+    if (!own) return source->unusable(why_no_key(pem, o));
     if (SSL_CTX_use_PrivateKey(c, own.get()) != 1) {
         return bad_tls("the key in " + source->name + " does not match the certificate: " + last_reason());
     }

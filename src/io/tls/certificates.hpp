@@ -10,6 +10,7 @@
 #include <valkeyxx/tls.hpp>
 
 struct ssl_ctx_st;
+struct x509_store_st;
 
 namespace valkeyxx::io {
 
@@ -17,8 +18,14 @@ namespace valkeyxx::io {
 /// be used.
 result<void> trust(ssl_ctx_st* c, const tls_options& o, reading when);
 
+/// Adds all certificates of the file, or none. The error is the reason alone.
+result<void> add_bundle(x509_store_st* store, const std::string& path);
+
 /// Makes connections send the client's certificate, if there is one. The error never shows the key.
 result<void> identify(ssl_ctx_st* c, const tls_options& o, reading when);
+
+/// The text of an OpenSSL error.
+std::string reason_of(unsigned long code);
 
 /// The text of the newest OpenSSL error. Clears all OpenSSL errors of the thread.
 std::string last_reason();

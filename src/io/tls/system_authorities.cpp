@@ -1,6 +1,5 @@
 #include "io/tls/system_authorities.hpp"
 
-#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <algorithm>
 #include <atomic>
@@ -15,6 +14,7 @@
 #include "base/annotated_atomic.hpp"
 #include "io/system/system.hpp"
 #include "io/tls/certificates.hpp"
+#include "io/tls/error_queue.hpp"
 
 namespace valkeyxx::io {
 namespace {
@@ -27,6 +27,7 @@ struct process_store {
     std::mutex mutex;
     authority_store store{nullptr, &X509_STORE_free};
     std::vector<file_state> files;  // as they were before `store` was read
+    std::string flaw;               // of the bundle at that time
 };
 
 // Never destroyed. A forked child gets its own: a thread of the parent may have held the mutex, or a lock in the store.
@@ -108,26 +109,39 @@ std::vector<file_state> system_authorities::look_at_all_files() const {
     return files;
 }
 
-bool system_authorities::apply_to(ssl_ctx_st* c) const {
+// All programs of the system use the bundle, and most servers need only one of its certificates. So a flaw does not
+// stop the client, which then trusts what OpenSSL finds in it.
+bool system_authorities::read_bundle(x509_store_st* into, bool is_empty) {
+    flaw_.clear();
+    if (!is_empty) {
+        const auto added = add_bundle(into, bundle_);
+        if (added) return true;
+        flaw_ = named_file("the system's bundle", bundle_) + " has a flaw: " + added.error().text();
+    }
+    const clean_error_queue clean;
+    return X509_STORE_load_file(into, bundle_.c_str()) == 1 || is_empty;
+}
+
+bool system_authorities::apply_to(ssl_ctx_st* c) {
     process_store& shared = store_of_process();
     const std::lock_guard lock{shared.mutex};
     auto files = look_at_all_files();
     if (files == shared.files) {
         SSL_CTX_set1_cert_store(c, shared.store.get());
+        flaw_ = shared.flaw;
         return true;
     }
     authority_store store{X509_STORE_new(), &X509_STORE_free};
     if (!store) throw std::bad_alloc{};
     if (uses_store_) add_certificates_of_system(store.get());
-    const bool complete =
-        uses_store_ || X509_STORE_load_file(store.get(), bundle_.c_str()) == 1 || files.front().version.size == 0;
-    ERR_clear_error();
+    const bool complete = uses_store_ || read_bundle(store.get(), files.front().version.size == 0);
     for (const std::string& directory : directories_) {
         if (X509_STORE_load_path(store.get(), directory.c_str()) != 1)
             throw std::bad_alloc{};  // it only keeps the name
     }
     SSL_CTX_set1_cert_store(c, store.get());
     if (!complete) return false;  // the reason may pass, such as a lack of file descriptors
+    shared.flaw = flaw_;
     shared.store = std::move(store);
     shared.files = std::move(files);
     return true;

@@ -8,22 +8,17 @@
 #include "base/immortal.hpp"
 #include "io/system/system.hpp"
 #include "io/tls/certificates.hpp"
+#include "io/tls/error_queue.hpp"
 #include "io/tls/ocsp.hpp"
 
 namespace valkeyxx::io {
 namespace {
 
-// SSL_get_error() needs an empty queue of errors. Clearing one takes ten times as long as looking at it.
-void forget_earlier_errors() noexcept {
-    if (ERR_peek_error() != 0) ERR_clear_error();
-}
-
 class tls_category final : public std::error_category {
   public:
     [[nodiscard]] const char* name() const noexcept override { return "TLS"; }
     [[nodiscard]] std::string message(int code) const override {
-        const char* const reason = ERR_reason_error_string(static_cast<unsigned>(code));
-        return "TLS: " + std::string{reason != nullptr ? reason : "error " + std::to_string(code)};
+        return "TLS: " + reason_of(static_cast<unsigned>(code));
     }
 };
 
@@ -55,12 +50,13 @@ void tls_layer::deleter::operator()(ssl_st* s) const noexcept {
 // After a call of OpenSSL that has not succeeded. No error: it has to be repeated later.
 std::error_code tls_layer::failure_of(int returned) noexcept {
     const int code = SSL_get_error(session_.get(), returned);
+    const auto reason = ERR_peek_last_error();
+    if (reason != 0) ERR_clear_error();
     if (code == SSL_ERROR_WANT_READ || (code == SSL_ERROR_WANT_WRITE && !socket_.write_failure())) return {};
     broken_ = true;
     if (code == SSL_ERROR_WANT_WRITE) return socket_.write_failure();
     // OpenSSL 4.0 can report this without a reason, and 0 would mean success.
-    if (code == SSL_ERROR_SSL && ERR_peek_last_error() != 0)
-        return {static_cast<int>(ERR_peek_last_error()), category()};
+    if (code == SSL_ERROR_SSL && reason != 0) return {static_cast<int>(reason), category()};
     return std::make_error_code(std::errc::connection_reset);
 }
 
@@ -68,7 +64,7 @@ std::error_code tls_layer::failure_of(int returned) noexcept {
 std::size_t tls_layer::decrypt(std::span<char> into) noexcept {
     std::size_t got = 0;
     while (got < into.size() && !read_failure_ && may_hold_more()) {
-        forget_earlier_errors();
+        clear_error_queue();
         std::size_t more = 0;
         const int ok = SSL_read_ex(session_.get(), into.data() + got, into.size() - got, &more);
         if (ok != 1) {
@@ -111,7 +107,7 @@ transfer tls_layer::read_blocking(std::span<char> into, std::chrono::millisecond
 std::string_view tls_layer::encrypt(std::string_view bytes) noexcept {
     if (is_encrypted_ || write_failure_) return socket_.unsent();
     bytes = bytes.substr(0, pending_ != 0 ? pending_ : longest_record);
-    forget_earlier_errors();
+    clear_error_queue();
     socket_.collect(true);
     const int ok = SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &pending_);
     socket_.collect(false);
@@ -135,9 +131,9 @@ transfer tls_layer::count_sent(const transfer& sent) noexcept {
 }
 
 tls_progress tls_layer::shake_hands() {
+    const clean_error_queue clean;
     std::error_code failure;
     while (!failure) {
-        forget_earlier_errors();
         const int ok = SSL_connect(session_.get());
         ready_ = ok == 1;
         if (ready_) return {.step = tls_progress::next::done};
@@ -149,32 +145,29 @@ tls_progress tls_layer::shake_hands() {
         if (came && came.bytes == 0) return {.step = tls_progress::next::readable};
         failure = came.failure;
     }
-    if (failure.category() == category()) return refusal();
+    if (failure.category() == category()) return refusal(failure);
     return {.problem = failure == std::errc::connection_reset ? "closed by the server, which may not speak TLS"
                                                               : failure.message()};
 }
 
 // One of the two sides has ended the handshake with an error of TLS.
-tls_progress tls_layer::refusal() {
-    if (!staple_problem_.empty()) {
-        ERR_clear_error();
-        return {.problem = staple_problem_};
-    }
+tls_progress tls_layer::refusal(std::error_code failure) {
+    if (!staple_problem_.empty()) return {.problem = staple_problem_};
     const bool asked = (static_cast<unsigned>(SSL_get_verify_mode(session_.get())) & SSL_VERIFY_PEER) != 0;
     if (const auto verdict = SSL_get_verify_result(session_.get()); asked && verdict != X509_V_OK) {
-        ERR_clear_error();
         const bool misnamed = verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
+        const std::string more = misnamed               ? advice_on_name(name_, has_server_name_)
+                                 : bundle_flaw_.empty() ? ""
+                                                        : "; " + bundle_flaw_;
         return {.problem = std::string{"the server's certificate is refused: "} +
-                           X509_verify_cert_error_string(verdict) +
-                           (misnamed ? advice_on_name(name_, has_server_name_) : "")};
+                           X509_verify_cert_error_string(verdict) + more};
     }
     // Valkey with `tls-session-caching no` and `tls-auth-clients yes` sends tickets, and fails if one comes back.
     if (resumption_ && resumption_->has_offered()) {
-        ERR_clear_error();
         resumption_->refused();
         return {.step = tls_progress::next::new_connection};
     }
-    return {.problem = last_reason()};
+    return {.problem = reason_of(static_cast<unsigned>(failure.value()))};
 }
 
 tls_layer::~tls_layer() {
@@ -184,9 +177,8 @@ tls_layer::~tls_layer() {
 
 void tls_layer::end_sending() noexcept {
     if (!ready_ || broken_ || read_failure_) return;
-    ERR_clear_error();
+    const clean_error_queue clean;
     static_cast<void>(SSL_shutdown(session_.get()));  // the connection ends in any case
-    ERR_clear_error();
 }
 
 // --- all connections -------------------------------------------------------------------------------------------------
@@ -206,11 +198,12 @@ std::vector<file_state> tls_context::look_at_files() const {
 }
 
 result<std::shared_ptr<ssl_ctx_st>> tls_context::make(reading when) const {
-    ERR_clear_error();
     std::shared_ptr<SSL_CTX> c{SSL_CTX_new(TLS_client_method()), &SSL_CTX_free};
     if (!c) return bad_tls("TLS cannot be used: " + last_reason());
     const int least = options_.min_version == tls_version::v1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
-    if (SSL_CTX_set_min_proto_version(c.get(), least) != 1) return bad_tls("min_version: " + last_reason());
+    // The context has the policy of the system already, which may ask for more.
+    if (SSL_CTX_get_min_proto_version(c.get()) < least && SSL_CTX_set_min_proto_version(c.get(), least) != 1)
+        return bad_tls("min_version: " + last_reason());
     if (!options_.ciphers.empty() && SSL_CTX_set_cipher_list(c.get(), options_.ciphers.c_str()) != 1) {
         return bad_tls("ciphers \"" + options_.ciphers + "\": " + last_reason());
     }
@@ -234,13 +227,13 @@ result<std::shared_ptr<ssl_ctx_st>> tls_context::make(reading when) const {
 }
 
 result<void> tls_context::renew(std::vector<file_state> files, reading when) {
+    const clean_error_queue clean;
     sessions_.reset();  // also if the new files cannot be used
     auto made = make(when);
     if (!made) return made.error();
     if (system_ && !system_->apply_to(made->get())) {
         const bool had_bundle = !files_.empty();
-        if (had_bundle)
-            return bad_tls("no certificates can be read from the system's bundle \"" + files.front().path + "\"");
+        if (had_bundle) return bad_tls(system_->flaw());
         files.clear();  // the next connection tries again
     }
     // A resumed handshake has no OCSP response.
@@ -273,7 +266,7 @@ result<std::unique_ptr<tls_layer>> tls_context::begin(int fd, const endpoint& no
             problem_ = renewed.error();
         }
     }
-    ERR_clear_error();
+    const clean_error_queue clean;
     std::unique_ptr<tls_layer> layer{new tls_layer{context_, fd}};
     auto& session = layer->session_;
     session.reset(SSL_new(context_.get()));
@@ -295,6 +288,7 @@ result<std::unique_ptr<tls_layer>> tls_context::begin(int fd, const endpoint& no
     if (!named) return error{errc::cannot_connect, "\"" + name + "\" is not a valid server name: " + last_reason()};
     layer->name_ = std::move(name);
     layer->has_server_name_ = !options_.server_name.empty();
+    if (system_) layer->bundle_flaw_ = system_->flaw();
     if (sessions_)
         layer->resumption_.emplace(session.get(), sessions_, node.host + ":" + std::to_string(node.port), now);
     set_staple_problem(layer->session_.get(), layer->staple_problem_);

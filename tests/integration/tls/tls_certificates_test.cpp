@@ -278,12 +278,11 @@ TEST(tls, refuses_files_that_it_cannot_use_at_once) {
               why({.ca_file = "/no/where"}));
     expect_in("ca_file \"/\": it is a directory", why({.ca_file = "/"}));
     expect_in("ca_file \"" + s.client.key + "\": it has no CERTIFICATE", why({.ca_file = s.client.key}));
-    expect_in("ca_certificates has no certificate in PEM", why({.ca_certificates = "x"}));
+    expect_in("ca_certificates: it is not in PEM", why({.ca_certificates = "x"}));
     const std::string one = contents(s.ca.file());
     const std::string cut_off = one + one.substr(0, one.size() / 2);
-    expect_in("ca_certificates: a certificate after the first one cannot be read: ", why({.ca_certificates = cut_off}));
-    expect_in("certificate: a certificate after the first one cannot be read: ",
-              why({.certificate = cut_off, .private_key = contents(s.client.key)}));
+    expect_in("ca_certificates: line ", why({.ca_certificates = cut_off}));
+    expect_in("from certificate: line ", why({.certificate = cut_off, .private_key = contents(s.client.key)}));
     expect_in("a certificate without a key", why({.certificate_file = s.client.certificate}));
     expect_in("a key without a certificate", why({.private_key_file = s.client.key}));
     expect_in("no certificate can be read from certificate_file",

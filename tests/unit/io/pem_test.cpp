@@ -1,6 +1,8 @@
-// What is said of a file in which there is no certificate, or no key.
+// Each block of a text in PEM is found, or the error says where the text is damaged.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <regex>
 #include <string>
 
 #include "io/tls/pem.hpp"
@@ -8,45 +10,89 @@
 namespace valkeyxx::io::pem_test {
 namespace {
 
-const std::string certificate = "-----BEGIN CERTIFICATE-----\nhush\n-----END CERTIFICATE-----\n";
-const std::string key = "-----BEGIN EC PRIVATE KEY-----\nhush\n-----END EC PRIVATE KEY-----\n";
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::StartsWith;
 
-TEST(pem, that_looks_right_has_no_fault) {
-    EXPECT_EQ(why_not_pem(certificate, "CERTIFICATE"), "");
-    EXPECT_EQ(why_not_pem("words before it\n" + certificate, "CERTIFICATE"), "");
-    EXPECT_EQ(why_not_pem("-----BEGIN TRUSTED CERTIFICATE-----\n", "CERTIFICATE"), "");
-    for (const std::string kind : {"", "RSA ", "EC ", "ENCRYPTED "}) {
-        EXPECT_EQ(why_not_pem("-----BEGIN " + kind + "PRIVATE KEY-----\nx", "PRIVATE KEY"), "") << kind;
+std::string block(const std::string& label) {
+    return "-----BEGIN " + label + "-----\nhush\n-----END " + label + "-----\n";
+}
+
+const std::string certificate = block("CERTIFICATE");
+const std::string key = block("EC PRIVATE KEY");
+
+// The certificates as OpenSSL gets them, or the error.
+std::string read(const std::string& text) {
+    const auto blocks = certificates_in(text);
+    if (!blocks) {
+        EXPECT_THAT(blocks.error().text(), Not(HasSubstr("hush")));
+        return blocks.error().text();
     }
-    EXPECT_EQ(why_not_pem(certificate + key, "PRIVATE KEY"), "");
+    std::string all;
+    for (const pem_block& each : *blocks) all += each.text;
+    return all;
+}
+
+std::string replaced(const std::string& text, const char* pattern, const char* by) {
+    return std::regex_replace(text, std::regex{pattern}, by);
+}
+
+TEST(pem, is_read_however_it_was_pasted) {
+    const std::string two = certificate + certificate;
+    const std::string mark = "\xEF\xBB\xBF";
+    for (const std::string& text : {two, replaced(two, "\n", "\r\n"), replaced(two, "\n", "  \n\t"),
+                                    certificate + "ca: |\n    " + replaced(certificate, "\n", "\n    "),
+                                    mark + certificate + "Issuer: us\n" + mark + certificate,
+                                    replaced(two, "-\n-", "--"), replaced(two, "-\n-", "-\xEF\xBB\xBF-"), two + '\0',
+                                    "Ours\n-----------\n" + certificate + key + block("EC PARAMETERS") + certificate,
+                                    two + replaced(certificate, ".+", "# $&")}) {
+        EXPECT_EQ(read(text), two) << text;
+    }
+    EXPECT_EQ(read(block("TRUSTED CERTIFICATE")), block("TRUSTED CERTIFICATE"));
+}
+
+TEST(pem, keeps_the_headers_of_an_encrypted_key) {
+    const std::string text = replaced(key, "hush", "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nhush");
+    EXPECT_EQ(blocks_in("  " + replaced(text, "\n", "\r\n  ")).value().at(0).text, text);
 }
 
 TEST(pem, that_is_something_else_is_called_by_its_name) {
-    EXPECT_EQ(why_not_pem("", "CERTIFICATE"), "it is empty");
-    EXPECT_EQ(why_not_pem(key, "CERTIFICATE"), "it has no CERTIFICATE");
-    EXPECT_EQ(why_not_pem(certificate, "PRIVATE KEY"), "it has no PRIVATE KEY");
-    EXPECT_EQ(why_not_pem("-----BEGIN PUBLIC KEY-----\n", "PRIVATE KEY"), "it has no PRIVATE KEY");
-    EXPECT_NE(why_not_pem("\x30\x82\x01", "CERTIFICATE").find("DER"), std::string::npos);
-    EXPECT_NE(why_not_pem("hush", "CERTIFICATE").find("not in PEM"), std::string::npos);
-    EXPECT_NE(why_not_pem(std::string("\xFF\xFE-\0-\0", 6), "CERTIFICATE").find("UTF-16"), std::string::npos);
-    EXPECT_NE(why_not_pem("\xEF\xBB\xBF" + certificate, "CERTIFICATE").find("byte-order mark"), std::string::npos);
-    EXPECT_NE(why_not_pem("-----BEGIN CERTIFICATE-----\\nhush\\n", "CERTIFICATE").find("line ends"), std::string::npos);
+    EXPECT_EQ(read(""), "it is empty");
+    EXPECT_EQ(read(key), "it has no CERTIFICATE");
+    EXPECT_THAT(read("\x30\x82\x01"), HasSubstr("DER"));
+    EXPECT_THAT(read("hush"), HasSubstr("not in PEM"));
+    EXPECT_THAT(read({"\xFF\xFE-\0-\0", 6}), HasSubstr("UTF-16"));
+    EXPECT_THAT(read("LS0tLS1CRUdJTiBQUklWQVRF"), HasSubstr("Base64"));
+    EXPECT_THAT(read(replaced(certificate, ".+", "# $&")), HasSubstr("comments"));
 }
 
-TEST(pem, that_a_shell_or_a_manifest_has_changed_is_explained) {
-    const auto says = [](const std::string& text, const std::string& words) {
-        const std::string why = why_not_pem(text, "PRIVATE KEY");
-        return why.find(words) != std::string::npos && why.find("hush") == std::string::npos;
+TEST(pem, names_the_line_of_a_block_that_it_cannot_use) {
+    const std::string body = "MII" + std::string(61, 'A') + '\n';
+    const std::pair<std::string, const char*> flaws[] = {
+        {'"' + certificate + "\"\n", "quotes"},
+        {"CA='" + certificate + "'\n", "quotes"},
+        {"CA=" + certificate, "text before"},
+        {replaced(certificate, "\n", " ") + '\n', "one line"},
+        {replaced(certificate, "\n", "") + '\n', "one line"},
+        {replaced(certificate, "\n", "\\n") + '\n', "line ends are written"},
+        {"-----BEGIN CERTIFICATE-----\nhush\n", "-----END line"},
+        {replaced(certificate, "END CERTIFICATE", "END CERT"), "-----END line"},
+        {"-----BEGIN CERT\n", "-----BEGIN line"},
+        {"-----END CERTIFICATE-----\n", "-----BEGIN line"},
+        {body, "-----BEGIN line"},
+        {"LS0tLS1CRUdJTiBQUklWQVRF\n", "Base64"},
+        {{"-\0-\0-\0\n", 7}, "UTF-16"},
+        {block("X509 CRL"), "revoked"},
+        {block("PKCS7"), "pkcs7"},
+        {block("CERTIFICAT"), "no CERTIFICATE"},
     };
-    EXPECT_TRUE(says("  -----BEGIN PRIVATE KEY-----\n  hush\n  -----END PRIVATE KEY-----\n", "indented"));
-    EXPECT_TRUE(says("key: |\n\t" + key, "indented"));
-    EXPECT_TRUE(says(certificate + "    " + key, "indented"));
-    EXPECT_TRUE(says('"' + key + '"', "quotes"));
-    EXPECT_TRUE(says("KEY='" + key + "'", "quotes"));
-    EXPECT_TRUE(says("KEY=" + key, "text before"));
-    EXPECT_TRUE(says("-----BEGIN PRIVATE KEY----- hush -----END PRIVATE KEY-----\n", "one line"));
-    EXPECT_TRUE(says("-----BEGIN PRIVATE KEY-----hush-----END PRIVATE KEY-----", "one line"));
-    EXPECT_TRUE(says("LS0tLS1CRUdJTiBQUklWQVRF", "Base64"));
+    for (const auto& [flawed, words] : flaws) {
+        for (const std::string& after : {std::string{}, certificate}) {
+            const std::string said = read((certificate + flawed).append(after));
+            EXPECT_THAT(said, StartsWith("line 4: ")) << flawed;
+            EXPECT_THAT(said, HasSubstr(words)) << flawed;
+        }
+    }
 }
 
 TEST(pem, knows_encrypted_keys) {
