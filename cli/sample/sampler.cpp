@@ -4,6 +4,7 @@
 
 #include <valkeyxx/command_monitor.hpp>
 
+#include "base/cursor_watch.hpp"
 #include "cli/common/glob.hpp"
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/node_link.hpp"
@@ -23,7 +24,12 @@ class node_sampler {
   public:
     node_sampler(const config& settings, const endpoint& address, const sample_plan& plan,
                  std::shared_future<void> stop)
-        : settings_{settings}, plan_{plan}, name_{address.text()}, link_{settings, address}, stop_{std::move(stop)} {}
+        : settings_{settings},
+          plan_{plan},
+          address_{address},
+          name_{address.text()},
+          link_{settings, address},
+          stop_{std::move(stop)} {}
 
     key_sample run() {
         if (plan_.hot) attempt(&node_sampler::find_uses);
@@ -78,10 +84,12 @@ class node_sampler {
 
     void scan_keys() {
         const int count = std::min(keys_per_request, plan_.rate);
+        base::cursor_watch watch;
         for (std::string cursor = "0";;) {
             const auto start = time_limit::clock::now();
             const value page = link_.run(raw("SCAN", cursor, "MATCH", plan_.match, "COUNT", count)).value();
             if (page.size() != 2) throw exception{error{errc::unexpected_reply, "the reply to SCAN has no cursor"}};
+            if (const auto endless = watch.after_step(cursor, page[0].text(), address_)) throw exception{*endless};
             if (plan_.big) measure(page[1]);
             if (reads_counters_) read_counters(page[1]);
             cursor = page[0].text();
@@ -132,6 +140,7 @@ class node_sampler {
 
     const config& settings_;
     const sample_plan& plan_;
+    endpoint address_;
     std::string name_;
     node_link link_;
     std::shared_future<void> stop_;

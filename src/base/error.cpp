@@ -80,6 +80,24 @@ class category final : public std::error_category {
     }
 };
 
+// Errors are copied, joined and logged, and a server may send a text of any length. The end is kept, since the client
+// adds its advice there. The result is so short that five of them can be joined.
+void shorten(std::string& text) {
+    constexpr std::size_t longest = std::size_t{32} * 1024;
+    constexpr std::size_t kept_first = 4096;
+    constexpr std::size_t kept_last = 1024;
+    if (text.size() <= longest) return;
+    const auto start_of_character = [&text](std::size_t at) {  // in UTF-8
+        for (int i = 0; i < 3 && (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80U; ++i) --at;
+        return at;
+    };
+    const std::size_t from = start_of_character(kept_first);
+    const std::size_t to = start_of_character(text.size() - kept_last);
+    std::string brief =
+        text.substr(0, from) + " [" + std::to_string(to - from) + " bytes are left out] " + text.substr(to);
+    text.swap(brief);  // an assignment may keep the memory
+}
+
 // "GET at 127.0.0.1:7000: ", or the part of it that is known.
 std::string subject(const error::parts& p) {
     if (p.command.empty() && p.node.empty()) return {};
@@ -117,6 +135,7 @@ struct error::details {
     std::string message;
 
     explicit details(parts p) : known{std::move(p)} {
+        for (std::string* each : {&known.text, &known.server_code, &known.command, &known.node}) shorten(*each);
         if (known.text.empty()) {
             known.text = describe(known.code);
         } else if (known.server_code.empty() && is_answer(known.code)) {

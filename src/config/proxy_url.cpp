@@ -34,6 +34,7 @@ std::string urls::problem_of(const proxy_server& proxy) {
 }
 
 result<proxy_server> proxy_server::parse(std::string_view url) {
+    if (url.size() > urls::longest_url) return urls::too_long("the URL of the proxy", url.size());
     proxy_server made;
     url = urls::trimmed(url);
     if (url.empty()) return made;

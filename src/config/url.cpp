@@ -209,6 +209,7 @@ result<config> read_url(std::string_view url) {
 }  // namespace
 
 result<config> parse_url(std::string_view text) {
+    if (text.size() > urls::longest_url) return urls::too_long("the URL", text.size());
     const auto url = urls::unwrapped(text);
     auto c = read_url(url);
     if (c) return c;

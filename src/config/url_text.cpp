@@ -36,6 +36,11 @@ int value_of(char digit) {
 
 }  // namespace
 
+error too_long(const std::string& what, std::size_t size) {
+    return bad_url(what + " has " + std::to_string(size) + " bytes, and may have at most " +
+                   std::to_string(longest_url / 1024) + " KiB: check that it is the right text, or fill in a config");
+}
+
 bool is_hexadecimal(char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
 }

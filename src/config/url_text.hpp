@@ -24,6 +24,11 @@ std::string how_to_write(char c);
 /// An `invalid_url` error. These errors never repeat text of the URL, since it may be part of a password.
 error bad_url(const std::string& what);
 
+/// Enough for a thousand hosts with long names, and a token as the password.
+inline constexpr std::size_t longest_url = std::size_t{128} * 1024;
+/// The error for a longer text. `what`: "the URL".
+error too_long(const std::string& what, std::size_t size);
+
 bool is_hexadecimal(char c);
 
 /// Converts ASCII letters to lower case.

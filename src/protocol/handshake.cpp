@@ -315,6 +315,17 @@ bool handshake::ends_attempt(reply_view reply) const noexcept {
     return reply.is_error() && !(settings_.for_busy_server && reply.text().starts_with("BUSY "));
 }
 
+// CLUSTER SLOTS has about 25 MB if each slot is a range of its own, and has six nodes with long names.
+std::optional<error> handshake::objection_to_size(std::size_t bytes) const {
+    const bool may_be_long =
+        !expected_.empty() && (expected_.front() == expect::slots || expected_.front() == expect::command);
+    const std::size_t most_mib = may_be_long ? 32 : 1;
+    if (bytes <= most_mib << 20U) return std::nullopt;
+    return error{errc::protocol_error, "a reply in the handshake is longer than " + std::to_string(most_mib) +
+                                           " MiB: check that the address is that of a Valkey server" +
+                                           (may_be_long ? ", and the commands of config::on_connect" : "")};
+}
+
 handshake::status handshake::on_reply(reply_view reply) {
     const expect expected = expected_.front();
     expected_.pop_front();

@@ -119,6 +119,8 @@ class handshake {
 
     /// 2 or 3, once done.
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
+    /// The error if the next reply has at least so many bytes, and that is more than any server sends.
+    [[nodiscard]] std::optional<error> objection_to_size(std::size_t bytes) const;
     /// Whether the last reply belonged to the request after the expected one, which gets no reply.
     [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
     [[nodiscard]] greeting_memory::plan plan() const noexcept {

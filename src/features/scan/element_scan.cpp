@@ -51,6 +51,7 @@ std::optional<error> element_scan::take_step(reply_view reply, const endpoint& f
     }
     const bool is_new_connection = std::exchange(connection_, on) != on && cursor_ != "0";
     if (stage_ == stage::steps && (from != node_ || (process_.empty() && is_new_connection))) return begin_again();
+    if (auto endless = watch_.after_step(cursor_, next, from)) return endless;
     if (auto used = deliver(reply[1]); !used) return used.error();
     cursor_ = next;
     if (next == "0") stage_ = stage_ == stage::first || process_.empty() ? stage::end : stage::look_again;

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/cursor_watch.hpp"
 #include "features/scan/node_snapshot.hpp"
 #include "features/scan/unnamed_processes.hpp"
 
@@ -61,6 +62,7 @@ class element_scan {
     sink use_;
     stage stage_ = stage::first;
     std::string cursor_ = "0";
+    base::cursor_watch watch_;
     endpoint node_{};
     std::string process_{};             // empty: the node does not tell it
     connection_number connection_ = 0;  // of the last step

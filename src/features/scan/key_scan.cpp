@@ -254,7 +254,7 @@ void key_scan::on_reply(std::size_t request, reply_view reply, connection_number
     result<void> done;
     if (a.about == asked::what::page) {
         unnamed_.note_page(node_of(a).at, on);
-        done = read_page(*walks_[a.walk], reply);
+        done = read_page(*walks_[a.walk], node_of(a).at, reply);
     } else {
         done = a.reader->take(request - a.first, reply);
     }
@@ -268,9 +268,10 @@ void key_scan::on_error(std::size_t request, error why) {
     if (!a.failure) a.failure = std::move(why);
 }
 
-result<void> key_scan::read_page(slot_walk& w, reply_view reply) {
+result<void> key_scan::read_page(slot_walk& w, const endpoint& from, reply_view reply) {
     const auto shape = [&reply] { return detail::shape_error("a cursor and an array of keys", reply); };
     if (!reply.is_aggregate() || reply.size() != 2 || !reply[0].is_string() || !reply[1].is_aggregate()) return shape();
+    if (auto endless = watches_[from].after_step(w.cursor(), reply[0].text(), from)) return *std::move(endless);
     const reply_view found = reply[1];
     std::vector<std::uint16_t> slots;
     for (const reply_view key : found) {

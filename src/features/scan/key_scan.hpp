@@ -15,6 +15,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -24,6 +25,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cursor_watch.hpp"
 #include "features/scan/node_snapshot.hpp"
 #include "features/scan/scan_cursor.hpp"
 #include "features/scan/slot_walk.hpp"
@@ -115,7 +117,7 @@ class key_scan {
     [[nodiscard]] const scan_node& node_of(const asked& a) const;
     asked& asked_for(std::size_t request);
     void take_page(asked& a, reply_view reply);
-    result<void> read_page(slot_walk& w, reply_view reply);
+    result<void> read_page(slot_walk& w, const endpoint& from, reply_view reply);
     void end_look(asked& a);
     void got_on();
     void end_failed(asked& a);
@@ -132,6 +134,7 @@ class key_scan {
     std::vector<std::unique_ptr<slot_walk>> walks_;       // null: ended
     std::unordered_map<std::uint16_t, scan_node> hints_;  // slots whose owner differs from map_
     std::set<endpoint> troubled_;                         // nodes that are avoided while there are others
+    std::map<endpoint, base::cursor_watch> watches_;
     std::vector<asked> asked_;
     std::vector<std::string> keys_;
     std::unordered_map<std::uint16_t, std::unordered_set<std::string>> seen_;  // returned keys of unfinished slots

@@ -309,5 +309,25 @@ TEST(failed_assertions, show_words) {
     EXPECT_EQ(PrintToString(result<opaque>{opaque{}}), "a value");
 }
 
+TEST(error, keeps_a_text_of_32_kib_and_both_ends_of_a_longer_one) {
+    const std::string longest(std::size_t{32} * 1024, 'x');
+    EXPECT_EQ(error(errc::server_error, longest).text(), longest);
+    std::string text = "OOPS ";
+    while (text.size() < 1'000'000) text += "€";
+    const error cut{errc::server_error, text + " do this"};
+    EXPECT_LT(cut.text().capacity(), 12'000U);
+    EXPECT_EQ(cut.server_code(), "OOPS");
+    EXPECT_TRUE(cut.text().contains("€ [994888 bytes are left out] €")) << cut.text().substr(4080, 60);
+    EXPECT_TRUE(cut.text().ends_with("€ do this"));
+    EXPECT_EQ(cut.with("GET", "a:1", 1, executed::yes).text(), cut.text());
+    EXPECT_LT(error(errc::server_error, longest + longest).server_code().size(), 5000U);
+}
+
+TEST(error, leaves_out_a_long_argument_before_it_is_shortened) {
+    const error why =
+        resp::read_server_error("ERR Error in ACL SETUSER modifier '" + std::string(99'000, 'x') + "': no");
+    EXPECT_EQ(why.text(), "ERR Error in ACL SETUSER modifier '...': no");
+}
+
 }  // namespace
 }  // namespace valkeyxx::error_test

@@ -105,5 +105,17 @@ TEST(url_characters, an_at_sign_in_an_option_is_no_password) {
     EXPECT_EQ(good("valkey://:pw@h?client_name=me@home").password, "pw");
 }
 
+TEST(url_characters, are_limited_to_128_kib) {
+    std::string url = "valkey://:" + std::string(16'000, 'x') + "@first";
+    for (int i = 0; i < 1000; ++i)
+        url += ",cache-" + std::to_string(i) + ".cache-nodes.production.svc.cluster.local:6379";
+    EXPECT_EQ(good(url).seeds.size(), 1001U);
+    const std::string longest = "valkey://:" + std::string((128 * 1024) - 12, 'x') + "@h";
+    EXPECT_TRUE(parse_url(longest));
+    EXPECT_TRUE(refusal(longest + 'h').contains("the URL has 131073 bytes, and may have at most 128 KiB"));
+    EXPECT_TRUE(
+        proxy_server::parse("http://me:" + std::string(200'000, 'x') + "@h:1").error().text().contains("128 KiB"));
+}
+
 }  // namespace
 }  // namespace valkeyxx::url_characters_test

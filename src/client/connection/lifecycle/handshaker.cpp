@@ -154,6 +154,13 @@ void handshaker::send(const protocol::handshake::round& round) {
     out_.flush();
 }
 
+bool handshaker::accepts_size(std::size_t bytes) {
+    assert(stage_ == stage::handshaking);
+    const auto why = handshake_->objection_to_size(bytes);
+    if (why) owner_.fail(*why);
+    return !why;
+}
+
 bool handshaker::handshake_reply(reply_view reply) {
     assert(stage_ == stage::handshaking);
     const auto status = handshake_->on_reply(reply);

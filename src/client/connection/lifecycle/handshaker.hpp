@@ -32,6 +32,8 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] bool awaits_reply() const noexcept { return stage_ == stage::handshaking; }
     /// The answer of the credential_source, for the handshake or for a connection that is ready.
     void authorize(const result<credentials>& answer);
+    /// Requires awaits_reply(). The next reply has at least so many bytes. False: the connection has been ended for it.
+    [[nodiscard]] bool accepts_size(std::size_t bytes);
     /// True: the handshake has succeeded. Call accept() and finish() next.
     [[nodiscard]] bool handshake_reply(reply_view reply);
     /// Before accept(): whether a client with may_become_cluster() has reached a node of a cluster.

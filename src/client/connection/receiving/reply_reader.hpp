@@ -69,8 +69,10 @@ class reply_reader {
     [[nodiscard]] bool has_begun(std::size_t least) const noexcept {
         if (text_) return with_text(*text_, [](const auto& text) { return text.size(); }) >= least;
         if (skips()) return skipped_ >= least;
-        return !bytes_.empty() && bytes_.size() + decoder_.missing() >= least;
+        return !bytes_.empty() && least_size() >= least;
     }
+    /// Of the incomplete reply in unread().
+    [[nodiscard]] std::size_t least_size() const noexcept { return bytes_.size() + decoder_.missing(); }
     /// Continues with the next reply. If it is ready, decoder() has it until consume_reply().
     [[nodiscard, gnu::always_inline]] resp::decoder::status parse() { return decoder_.parse(bytes_.view()); }
     void consume_reply() noexcept {
