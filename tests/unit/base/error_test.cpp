@@ -317,7 +317,7 @@ TEST(error, keeps_a_text_of_32_kib_and_both_ends_of_a_longer_one) {
     const error cut{errc::server_error, text + " do this"};
     EXPECT_LT(cut.text().capacity(), 12'000U);
     EXPECT_EQ(cut.server_code(), "OOPS");
-    EXPECT_TRUE(cut.text().contains("€ [994888 bytes are left out] €")) << cut.text().substr(4080, 60);
+    EXPECT_TRUE(cut.text().contains("€ [994890 bytes are left out] €")) << cut.text().substr(4080, 60);
     EXPECT_TRUE(cut.text().ends_with("€ do this"));
     EXPECT_EQ(cut.with("GET", "a:1", 1, executed::yes).text(), cut.text());
     EXPECT_LT(error(errc::server_error, longest + longest).server_code().size(), 5000U);
