@@ -98,7 +98,7 @@ SCENARIO_FOR(found_cluster, runs_a_first_pipeline_with_commands_for_several_slot
     const auto found = batch.add(exists("a", "b", "c"));
     const auto counted = batch.add(get("a"));
     const auto removed = batch.add(del("a", "b", "c"));
-    const auto again = batch.add(decr("a").exactly_once());
+    const auto again = batch.add(incr("a").exactly_once());
     batch.add(del("a"));
     for (const char* const options : {"", "repeat=exactly_once", "repeat=exactly_once&confirmed_by=1"}) {
         SCOPED_TRACE(options);
@@ -108,7 +108,7 @@ SCENARIO_FOR(found_cluster, runs_a_first_pipeline_with_commands_for_several_slot
         EXPECT_EQ(done[found].value(), 3);
         EXPECT_EQ(done[counted].value(), "2");
         EXPECT_EQ(done[removed].value(), 3);
-        EXPECT_EQ(done[again].value(), -1);
+        EXPECT_EQ(done[again].value(), 1);
     }
 }
 
