@@ -325,8 +325,8 @@ void key_scan::end_look(asked& a) {
                                             " does not tell its run_id: give the user the right +info, or scan faster"};
     }
     if (a.there) {
-        // The node has taken over the slot, but the previous owner does not know this yet.
-        if (look.ready && look.owned.has(w.crossing_slot())) hints_[w.crossing_slot()] = w.there();
+        // The node may have taken over slots, although the previous owner does not know this yet.
+        if (look.ready) note_owner(look.owned & w.crossing_slots(), w.there());
         if (w.looked_there(look)) got_on();
         return;
     }
@@ -388,17 +388,16 @@ void key_scan::end_failed(asked& a) {
 void key_scan::learn_owners(const node_snapshot& look, const routing::slot_set& wanted, const scan_node& of) {
     const routing::slot_set elsewhere = wanted - look.owned;
     for (const auto& node : look.nodes) {
-        routing::slot_set theirs;
-        for (const slot_range& r : node.slots) {
-            if (r.first <= r.last && r.last < slot_count) theirs.insert(r.first, r.last);
-        }
-        theirs &= elsewhere;
+        const routing::slot_set theirs = slots_of(node) & elsewhere;
         if (theirs.empty()) continue;
         const auto at = reach(node, *map_, of);
-        if (!at || at->at == of.at) continue;
-        for (auto s = theirs.next(0); s < slot_count; s = theirs.next(static_cast<std::uint16_t>(s + 1))) {
-            hints_.insert_or_assign(s, *at);
-        }
+        if (at && at->at != of.at) note_owner(theirs, *at);
+    }
+}
+
+void key_scan::note_owner(const routing::slot_set& slots, const scan_node& node) {
+    for (auto s = slots.next(0); s < slot_count; s = slots.next(static_cast<std::uint16_t>(s + 1))) {
+        hints_.insert_or_assign(s, node);
     }
 }
 

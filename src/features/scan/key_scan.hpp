@@ -122,6 +122,7 @@ class key_scan {
     void got_on();
     void end_failed(asked& a);
     void learn_owners(const node_snapshot& look, const routing::slot_set& wanted, const scan_node& of);
+    void note_owner(const routing::slot_set& slots, const scan_node& node);
     void finish_slots(const routing::slot_set& done);
     void drop_idle_walks();
 

@@ -13,11 +13,6 @@ namespace {
 
 using commands::cluster_node;
 
-bool has(const cluster_node& node, std::uint16_t slot) {
-    return std::any_of(node.slots.begin(), node.slots.end(),
-                       [slot](const slot_range& r) { return r.first <= slot && slot <= r.last; });
-}
-
 scan_order order_of(const topology::server_facts& server) {
     if (!server.valkey || server.major < 8) return scan_order::mixed;
     const bool has_clusterscan = server.major > 9 || (server.major == 9 && server.minor >= 1);
@@ -32,7 +27,7 @@ error not_understood(const char* what) {
 }  // namespace
 
 std::string node_snapshot::target_of(std::uint16_t slot) const {
-    if (const auto* me = self()) {
+    if (const auto* me = find(id)) {
         for (const auto& [leaves, to] : me->migrating) {
             if (leaves == slot) return to;
         }
@@ -40,14 +35,27 @@ std::string node_snapshot::target_of(std::uint16_t slot) const {
     return {};
 }
 
-const cluster_node* node_snapshot::owner_of(std::uint16_t slot) const {
-    const auto found = std::find_if(nodes.begin(), nodes.end(), [slot](const auto& n) { return has(n, slot); });
+routing::slot_set node_snapshot::leaving_to(std::string_view target) const {
+    routing::slot_set slots;
+    if (const auto* me = find(id)) {
+        for (const auto& [slot, to] : me->migrating) {
+            if (slot < slot_count && to == target) slots.insert(slot);
+        }
+    }
+    return slots;
+}
+
+const cluster_node* node_snapshot::find(std::string_view node) const {
+    const auto found = std::ranges::find(nodes, node, &cluster_node::id);
     return found == nodes.end() ? nullptr : &*found;
 }
 
-const cluster_node* node_snapshot::self() const {
-    const auto found = std::find_if(nodes.begin(), nodes.end(), [this](const auto& n) { return n.id == id; });
-    return found == nodes.end() ? nullptr : &*found;
+routing::slot_set slots_of(const cluster_node& node) {
+    routing::slot_set slots;
+    for (const slot_range& r : node.slots) {
+        if (r.first <= r.last && r.last < slot_count) slots.insert(r.first, r.last);
+    }
+    return slots;
 }
 
 std::vector<encoded_command> look_questions(bool one_server) {

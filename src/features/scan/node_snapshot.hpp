@@ -46,10 +46,14 @@ struct node_snapshot {
 
     /// The ID of the node to which the slot is being migrated; empty if it is not migrating.
     [[nodiscard]] std::string target_of(std::uint16_t slot) const;
-    /// The node that serves the slot according to this node; nullptr if none does.
-    [[nodiscard]] const commands::cluster_node* owner_of(std::uint16_t slot) const;
-    [[nodiscard]] const commands::cluster_node* self() const;
+    /// The slots that are being migrated to the node with this ID.
+    [[nodiscard]] routing::slot_set leaving_to(std::string_view target) const;
+    /// The node with this ID; nullptr if this node does not know it.
+    [[nodiscard]] const commands::cluster_node* find(std::string_view node) const;
 };
+
+/// The slots in a node's line of CLUSTER NODES, without invalid ranges.
+routing::slot_set slots_of(const commands::cluster_node& node);
 
 /// The commands, in order: CLUSTER NODES, CLUSTER INFO, INFO. For a single server only INFO.
 std::vector<encoded_command> look_questions(bool one_server);

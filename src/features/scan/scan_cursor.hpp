@@ -31,7 +31,8 @@ struct scan_stretch {
     routing::slot_set passed{};  ///< scanned completely since the last snapshot
     scan_place sure{};           ///< the position at the last snapshot
     scan_place now{};
-    // For a slot that is being migrated to another node: it is scanned here first, then there.
+    // Slots that are being migrated to one other node are scanned here first, then there. `passed` then has those that
+    // the current node has finished, and `now` has the others.
     bool crossing = false;
     bool over_there = false;  ///< `now` is a position at the other node
     std::string process_there{};
@@ -51,7 +52,7 @@ struct scan_progress {
 std::uint32_t filter_mark(std::string_view match, std::string_view type, bool one_server, int database) noexcept;
 
 /// Consists of letters, digits and `.,-_~`, so it needs no quoting in URLs and shells. It has 20 bytes to a few
-/// hundred, or up to some 10 KiB if the finished slots are scattered.
+/// hundred, or up to some 16 KiB if the finished or migrating slots are scattered.
 std::string to_cursor(const scan_progress& progress, std::uint32_t filter);
 
 /// Error `invalid_argument`: the text is no valid cursor of this version, or belongs to a scan with other options.

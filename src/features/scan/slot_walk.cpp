@@ -85,18 +85,14 @@ slot_walk::verdict slot_walk::looked(const node_snapshot& look, const routing::s
 
     verdict v;
     if (state_.crossing) {
-        const auto slot = crossing_slot();
         // If slots have become stable meanwhile, they come first: the other node may never answer.
-        const bool goes_on = resumed && look.process == state_.process && look.epoch == state_.epoch &&
-                             slot < slot_count && here.has(slot) && look.leaving.has(slot) && stable.empty();
-        if (goes_on) {
-            begin_crossing(look, slot, map);
-            if (state_.crossing) {
-                v.ahead = !state_.over_there && crossing_holds();
-                return v;
-            }
+        const bool goes_on = resumed && is_unchanged(look) && stable.empty();
+        if (goes_on && resume_crossing(choose_target(look, crossing_slots() & here & look.leaving, map))) {
+            v.ahead = !state_.over_there && crossing_holds();
+            return v;
         }
-        v = judge_crossing(look);
+        v = judge_crossing(look, here);
+        if (!state_.now.empty()) return v;
         stable -= v.done;
         begin_again(look);
     } else if (!state_.process.empty()) {
@@ -112,30 +108,36 @@ slot_walk::verdict slot_walk::looked(const node_snapshot& look, const routing::s
     state_.passed.clear();
     choose();
     if (state_.now.empty()) {
-        const std::uint16_t leaves = ((here & look.leaving) - v.done).next(0);
         // Not immediately after a failed attempt, so that other walks can continue first.
-        if (leaves < slot_count && !v.in_vain) begin_crossing(look, leaves, map);
+        if (!v.in_vain) begin_crossing(choose_target(look, (here & look.leaving) - v.done, map));
         if (!state_.crossing && !wanted.empty() && v.done.empty()) v.in_vain = true;
     }
     return v;
+}
+
+bool slot_walk::is_unchanged(const node_snapshot& look) const noexcept {
+    return look.process == state_.process && look.epoch == state_.epoch;
+}
+
+void slot_walk::adapt_limit(bool has_held) noexcept {
+    limit_ = has_held ? std::min(limit_ * 2, longest_stretch) : std::max(limit_ / 4, 1);
 }
 
 // Compares a new snapshot with the previous one, and decides about the slots that were scanned in between.
 slot_walk::verdict slot_walk::judge(const node_snapshot& look, const routing::slot_set& stable) {
     verdict v;
     const bool same_process = look.process == state_.process;
-    if (same_process && look.epoch == state_.epoch) {
+    adapt_limit(is_unchanged(look));
+    if (is_unchanged(look)) {
         v.done = state_.passed & stable;
         const scan_place before = state_.sure;
         state_.now.slots &= stable;
         state_.sure = state_.now;
         v.ahead = !v.done.empty() || (!state_.sure.empty() && state_.sure != before);
         v.in_vain = !(state_.passed - stable).empty();
-        limit_ = std::min(limit_ * 2, longest_stretch);
         return v;
     }
     v.in_vain = !state_.passed.empty() || !state_.now.empty();
-    limit_ = std::max(limit_ / 4, 1);
     // A cursor of CLUSTERSCAN contains the process for which it is valid. Other processes start the slot again.
     if (!same_process && !state_.sure.text.contains('{')) state_.sure = {};
     state_.sure.slots &= stable;
@@ -143,19 +145,15 @@ slot_walk::verdict slot_walk::judge(const node_snapshot& look, const routing::sl
     return v;
 }
 
-slot_walk::verdict slot_walk::judge_crossing(const node_snapshot& look) {
-    verdict v;
-    const auto slot = crossing_slot();
-    const bool held = step_ == crossing_step::look_here && slot < slot_count && look.ready &&
-                      look.process == state_.process && look.epoch == state_.epoch && look.owned.has(slot) &&
-                      !there_id_.empty() && look.target_of(slot) == there_id_;
-    if (held) {
-        v.done.insert(slot);
-        v.ahead = true;
-    } else {
-        v.in_vain = true;
-    }
-    return v;
+// Leaves in `state_.now` the slots whose scan at the other node goes on.
+slot_walk::verdict slot_walk::judge_crossing(const node_snapshot& look, const routing::slot_set& here) {
+    const bool has_held = step_ == crossing_step::look_here && look.ready && is_unchanged(look);
+    const routing::slot_set leaving = has_held ? look.owned & look.leaving_to(there_id_) : routing::slot_set{};
+    const routing::slot_set done = std::exchange(state_.passed, {}) & leaving;
+    adapt_limit(has_held);
+    narrow_crossing(leaving & here);
+    step_ = crossing_step::there;
+    return {.done = done, .ahead = !done.empty(), .in_vain = done.empty()};
 }
 
 void slot_walk::begin_again(const node_snapshot& look) {
@@ -163,30 +161,54 @@ void slot_walk::begin_again(const node_snapshot& look) {
     step_ = crossing_step::here;
 }
 
-// Also continues the scan of a migrating slot that has already begun.
-void slot_walk::begin_crossing(const node_snapshot& look, std::uint16_t slot, const shard_map& map) {
-    const std::string to = look.target_of(slot);
-    const auto target = std::find_if(look.nodes.begin(), look.nodes.end(), [&](const auto& n) { return n.id == to; });
-    const auto found = target == look.nodes.end() ? std::nullopt : reach(*target, map, here_);
-    if (!found) {
-        state_.crossing = false;
-        return;
-    }
+// Makes the target of the first slot there(), and returns the slots that go to it. None: it has no address.
+routing::slot_set slot_walk::choose_target(const node_snapshot& look, const routing::slot_set& leaving,
+                                           const shard_map& map) {
+    const auto* const target = leaving.empty() ? nullptr : look.find(look.target_of(leaving.next(0)));
+    const auto found = target == nullptr ? std::nullopt : reach(*target, map, here_);
+    if (!found) return {};
     there_ = *found;
-    there_id_ = to;
-    if (!state_.crossing) {
-        state_.crossing = true;
-        state_.over_there = false;
-        state_.now = state_.sure = {routing::slot_set::of(slot), {}};
-    }
-    want_ = asked_ = routing::slot_set::of(slot);
-    // An earlier walk may have scanned the slot completely.
-    const bool walked = state_.now.empty();
+    there_id_ = target->id;
+    return leaving & look.leaving_to(there_id_);
+}
+
+void slot_walk::begin_crossing(const routing::slot_set& slots) {
+    if (slots.empty()) return;
+    state_.crossing = true;
+    state_.over_there = false;
+    state_.now = state_.sure = {slots, {}};
+    want_ = asked_ = slots;
+    step_ = crossing_step::here;
+}
+
+// Continues the crossing of an earlier walk with these of its slots. False: there are none.
+bool slot_walk::resume_crossing(const routing::slot_set& slots) {
+    if (slots.empty()) return false;
+    narrow_crossing(slots);
     if (state_.over_there) {
-        step_ = walked ? crossing_step::look_there_again : crossing_step::look_there;
+        step_ = state_.passed.empty() ? crossing_step::look_there : crossing_step::look_there_again;
     } else {
-        step_ = walked ? crossing_step::look_there : crossing_step::here;
+        postpone_later_slots();  // a walk that is often interrupted would never reach its limit
+        step_ = state_.now.empty() ? crossing_step::look_there : crossing_step::here;
     }
+    return true;
+}
+
+// The other slots leave the crossing, and are scanned again later.
+void slot_walk::narrow_crossing(const routing::slot_set& slots) {
+    const std::uint16_t current = state_.now.slots.next(0);
+    state_.passed &= slots;
+    state_.sure.slots &= slots;
+    state_.now.slots &= slots;
+    if (state_.now.slots.next(0) != current) state_.now.text.clear();
+    want_ = crossing_slots();
+    asked_ = state_.now.slots;
+}
+
+// Leaves the slots after the current one to the next crossing. None of their keys has been returned.
+void slot_walk::postpone_later_slots() {
+    if (state_.passed.empty() || state_.now.empty()) return;
+    narrow_crossing(state_.passed | routing::slot_set::of(state_.now.slots.next(0)));
 }
 
 // The migration is still in progress, so the position is valid. Returns whether it has changed since the last call.
@@ -194,10 +216,6 @@ bool slot_walk::crossing_holds() {
     const bool moved = state_.sure != state_.now;
     state_.sure = state_.now;
     return moved;
-}
-
-std::uint16_t slot_walk::crossing_slot() const noexcept {
-    return state_.now.empty() ? state_.passed.next(0) : state_.now.slots.next(0);
 }
 
 // Chooses the slots to scan next: continues the current position if there is one, else starts the next wanted slot.
@@ -216,36 +234,32 @@ void slot_walk::choose() {
 }
 
 bool slot_walk::looked_there(const node_snapshot& look) {
-    const auto slot = crossing_slot();
-    const bool first = step_ == crossing_step::look_there && !state_.over_there;
-    // If the other node serves the slot, or names another owner, the migration has ended. It does not matter whether
+    const bool first = !state_.over_there;
+    // If the other node serves a slot, or names another owner, that migration has ended. It does not matter whether
     // the node reports that it is importing the slot: the keys that it has are there. After a failover it may be a
     // replica, which has the data of its primary from a moment ago, or none during a full synchronization.
-    const auto* owner = slot < slot_count ? look.owner_of(slot) : nullptr;
-    if (!look.ready || owner == nullptr || owner->id != here_id_ || (!first && look.process != state_.process_there)) {
+    const auto* const source = look.find(here_id_);
+    const bool is_valid = look.ready && source != nullptr && (first || look.process == state_.process_there);
+    narrow_crossing(is_valid ? slots_of(*source) : routing::slot_set{});
+    if (want_.empty()) {
         give_up_crossing();
         return false;
     }
-    if (step_ == crossing_step::look_there_again) {
-        step_ = crossing_step::look_here;
-        return crossing_holds();
-    }
     // The node would redirect CLUSTERSCAN to the node that the keys leave.
     order_there_ = look.order == scan_order::mixed || no_order_there_ ? scan_order::mixed : scan_order::by_slot;
-    step_ = crossing_step::there;
+    step_ = step_ == crossing_step::look_there_again ? crossing_step::look_here : crossing_step::there;
+    if (!first) return crossing_holds();
+    state_.process_there = look.process;
+    state_.over_there = true;
+    state_.passed.clear();
+    state_.now = state_.sure = {want_, {}};
     asked_ = want_;
-    if (first) {
-        state_.process_there = look.process;
-        state_.over_there = true;
-        state_.passed.clear();
-        state_.now = state_.sure = {routing::slot_set::of(slot), {}};
-        return false;
-    }
-    return crossing_holds();
+    pages_ = 0;
+    return false;
 }
 
 void slot_walk::give_up_crossing() {
-    step_ = crossing_step::here;  // so that the next snapshot does not count the slot as done
+    step_ = crossing_step::here;  // so that the next snapshot does not count any slot as done
     look_due_ = true;
 }
 
@@ -266,21 +280,25 @@ bool slot_walk::paged(std::string_view next, std::span<const std::uint16_t> slot
         look_due_ = true;
     }
     if (state_.crossing) {
-        if (!good) {
-            give_up_crossing();
-        } else if (state_.now.empty()) {
-            crossed();
-        }
+        good ? paged_in_crossing() : give_up_crossing();
     } else if (pages_ >= limit_ || state_.now.empty()) {
         look_due_ = true;
     }
     return good;
 }
 
-// The slot has been scanned completely at one of the two nodes.
-void slot_walk::crossed() {
-    state_.passed = want_;
-    step_ = step_ == crossing_step::here ? crossing_step::look_there : crossing_step::look_there_again;
+// After `limit_` pages at either node, the walk heads for the snapshots that finish the slots so far. So a disturbance
+// costs a bounded part of the crossing.
+void slot_walk::paged_in_crossing() {
+    state_.now.slots = want_ - state_.passed;
+    const bool is_long = pages_ >= limit_ && !state_.passed.empty();
+    if (state_.over_there) {
+        if (state_.now.empty() || is_long) step_ = crossing_step::look_there_again;
+    } else if (state_.now.empty()) {
+        step_ = crossing_step::look_there;
+    } else if (is_long) {
+        postpone_later_slots();
+    }
 }
 
 bool slot_walk::paged_mixed(std::string_view next) {

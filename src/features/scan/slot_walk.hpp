@@ -7,7 +7,8 @@
 // returned.
 //
 // A slot that migrates is scanned at the old node and then at the new one, since keys move in that direction only. It
-// is done if the migration was in progress all the time.
+// is done if the migration was in progress all the time. Slots with the same target take this way, a crossing,
+// together: a snapshot lists every migrating slot, so snapshots for each of them would cost the square of their number.
 //
 //   slot_walk w{node};
 //   w.next();                      // look: take a snapshot
@@ -70,8 +71,8 @@ class slot_walk {
     void refused() noexcept { look_due_ = true; }
     /// The node does not offer CLUSTERSCAN to this user.
     void without_clusterscan();
-    /// The slot that is scanned at both nodes; slot_count if there is none.
-    [[nodiscard]] std::uint16_t crossing_slot() const noexcept;
+    /// During a crossing: the slots that are scanned at both nodes.
+    [[nodiscard]] routing::slot_set crossing_slots() const noexcept { return state_.passed | state_.now.slots; }
 
     /// The unfinished walk, in a form that can be stored; nullopt: there is none.
     [[nodiscard]] std::optional<scan_stretch> stretch() const;
@@ -85,8 +86,16 @@ class slot_walk {
     [[nodiscard]] std::string first_cursor(std::uint16_t slot) const;
     [[nodiscard]] bool fits(const std::string& text) const noexcept;
     verdict judge(const node_snapshot& look, const routing::slot_set& stable);
-    verdict judge_crossing(const node_snapshot& look);
-    void begin_crossing(const node_snapshot& look, std::uint16_t slot, const shard_map& map);
+    [[nodiscard]] bool is_unchanged(const node_snapshot& look) const noexcept;
+    void adapt_limit(bool has_held) noexcept;
+    verdict judge_crossing(const node_snapshot& look, const routing::slot_set& here);
+    [[nodiscard]] routing::slot_set choose_target(const node_snapshot& look, const routing::slot_set& leaving,
+                                                  const shard_map& map);
+    void begin_crossing(const routing::slot_set& slots);
+    bool resume_crossing(const routing::slot_set& slots);
+    void narrow_crossing(const routing::slot_set& slots);
+    void paged_in_crossing();
+    void postpone_later_slots();
     bool crossing_holds();
     void give_up_crossing();
     void begin_again(const node_snapshot& look);
@@ -94,7 +103,6 @@ class slot_walk {
     void pass(std::uint16_t from, std::uint16_t to);
     bool paged_mixed(std::string_view next);
     bool paged_by_slot(std::string_view next, std::span<const std::uint16_t> slots);
-    void crossed();
 
     scan_node here_;
     scan_node there_{};

@@ -35,6 +35,7 @@ struct story {
     int quiet = 0;          // one in so many requests sees an event; 0: two events each
     int resume_one_in = 0;  // rounds that brought keys; 0: never
     int loss_one_in = 50;   // requests
+    int open_slots = 0;     // so many of the first slots are half moved to the last two nodes when it begins
 };
 
 class scanned {
@@ -44,6 +45,10 @@ class scanned {
         none_of_the_others.done.insert(scan_model::slots, slot_count - 1);
         begin(none_of_the_others);
         left_ = s.events;
+        for (int slot = 0; slot < s.open_slots; ++slot) {
+            model_.begin_migration(slot, s.nodes - 1 - (slot % 2));
+            for (auto keys = dice_() % 30; keys != 0; --keys) model_.move_key(slot);
+        }
     }
 
     scan_model& model() { return model_; }
@@ -60,6 +65,7 @@ class scanned {
         }
     }
     int rounds() const { return rounds_; }
+    int snapshots() const { return snapshots_; }
     std::size_t returned() const { return returned_; }
     std::size_t found() const { return found_.size(); }
 
@@ -123,6 +129,7 @@ class scanned {
             return;
         }
         const auto words = routing::words_of(request.command.bytes());
+        snapshots_ += words[0] == "INFO" ? 1 : 0;
         const auto wire = model_.answer(request.node->at, words);
         if (!wire || roll(story_.loss_one_in)) {
             scan_->on_error(index, error{errc::connection_lost, "gone"});
@@ -140,6 +147,7 @@ class scanned {
     std::set<std::string> found_;
     std::size_t returned_ = 0;
     int rounds_ = 0;
+    int snapshots_ = 0;
     int left_ = 0;
 };
 
@@ -208,6 +216,37 @@ TEST(key_scan_random, gets_through_migrations_although_answers_are_lost) {
     tell({.orders = {mixed}, .count = 1, .stuck = true, .quiet = 1, .loss_one_in = 8});
     tell({.orders = {tagged, mixed}, .count = 1, .stuck = true, .quiet = 1, .resume_one_in = 1, .loss_one_in = 12});
     tell({.orders = {tagged, mixed}, .count = 1, .stuck = true, .events = 200, .quiet = 40, .loss_one_in = 20});
+}
+
+TEST(key_scan_random, misses_nothing_in_many_open_slots) {
+    for (const auto& orders : std::vector<std::vector<scan_order>>{{by_slot}, {tagged}, {mixed, by_slot}}) {
+        tell({.nodes = 4, .orders = orders, .count = 1, .stuck = true, .quiet = 10, .open_slots = 30});
+        tell({.nodes = 4, .orders = orders, .parallel = 3, .unique = true, .quiet = 2, .open_slots = 30});
+        tell({.orders = orders, .count = 2, .stuck = true, .quiet = 3, .resume_one_in = 1, .open_slots = 30});
+        tell({.orders = orders, .count = 1, .quiet = 5, .resume_one_in = 9, .loss_one_in = 12, .open_slots = 30});
+    }
+}
+
+TEST(key_scan_random, takes_no_snapshots_for_each_open_slot_and_repeats_no_key) {
+    for (const auto order : {by_slot, tagged, mixed}) {
+        for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+            scanned one{seed, {.orders = {order}, .count = 20, .events = 0, .loss_one_in = 0, .open_slots = 16}};
+            one.run();
+            EXPECT_LE(one.snapshots(), (3 * 2) + (2 * 3)) << "two for each node, and three for each target; " << seed;
+            EXPECT_EQ(one.returned(), one.found()) << seed;
+        }
+    }
+}
+
+TEST(key_scan_random, repeats_no_key_if_open_slots_are_finished_in_parts) {
+    for (const int resume_one_in : {0, 1, 7}) {
+        for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+            scanned one{seed,
+                        {.count = 1, .events = 0, .resume_one_in = resume_one_in, .loss_one_in = 0, .open_slots = 16}};
+            one.run();
+            EXPECT_EQ(one.returned(), one.found()) << seed;
+        }
+    }
 }
 
 TEST(key_scan_random, repeats_nothing_when_nothing_happens) {
