@@ -26,11 +26,10 @@ class message_source {
     virtual void add(subscriber_queue& f) = 0;
     /// Removes a subscriber and its subscriptions.
     virtual void remove(subscriber_queue& f) noexcept = 0;
-    [[nodiscard]] virtual bool has_subscribers() const noexcept = 0;
     /// Ends the subscriber with an error.
     virtual void fail(subscriber_queue& f, const error& why) = 0;
-    /// Stops reading messages.
-    virtual void pause() = 0;
+    /// Stops reading messages, since the queue of this subscriber is full.
+    virtual void pause(subscriber_queue& f) = 0;
     /// Continues reading, unless another subscriber needs a pause.
     virtual void resume() noexcept = 0;
     /// The connection that carries all messages; nullptr if there are several, or if one is being opened.

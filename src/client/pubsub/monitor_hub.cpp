@@ -55,7 +55,7 @@ void monitor_hub::fail(subscriber_queue& f, const error& why) {
     look_soon();
 }
 
-void monitor_hub::pause() {
+void monitor_hub::pause(subscriber_queue& /*f*/) {
     paused_ = true;
     for (const auto& [node, link] : links_) {
         if (link->live()) link->pause();

@@ -32,9 +32,8 @@ class monitor_hub final : public message_source, private timed {
 
     void add(subscriber_queue& f) override;
     void remove(subscriber_queue& f) noexcept override;
-    [[nodiscard]] bool has_subscribers() const noexcept override { return feed_ != nullptr; }
     void fail(subscriber_queue& f, const error& why) override;
-    void pause() override;
+    void pause(subscriber_queue& f) override;
     void resume() noexcept override;
     [[nodiscard]] connection* only_connection() const noexcept override;
     [[nodiscard]] const std::optional<error>& last_problem() const noexcept override { return last_problem_; }

@@ -53,9 +53,9 @@ bool handler_call::is_here(const engine& client) noexcept {
     return false;
 }
 
-subscriber_queue::subscriber_queue(engine& e, message_source* hub, const subscriber_options& options,
-                                   leader_follower* waiting_threads)
-    : engine_{e.self()}, hub_{hub}, options_{options}, waiting_threads_{waiting_threads} {}
+subscriber_queue::subscriber_queue(engine& e, std::uint64_t number, message_source* hub,
+                                   const subscriber_options& options, leader_follower* waiting_threads)
+    : engine_{e.self()}, number_{number}, hub_{hub}, options_{options}, waiting_threads_{waiting_threads} {}
 
 subscriber_queue::~subscriber_queue() = default;
 
@@ -183,7 +183,7 @@ void subscriber_queue::hold() {
         engine_->timers().add(*this, patience_.begin(io::clock::now()));
     }
     holds_ = true;
-    hub_->pause();
+    hub_->pause(*this);
 }
 
 void subscriber_queue::on_due(io::time_point now) {
@@ -196,6 +196,7 @@ void subscriber_queue::on_due(io::time_point now) {
 
 void subscriber_queue::go_on() {
     holds_ = false;
+    as_holder_.unlink();
     reads_again_ = true;
     if (options_.when_full != overflow::wait) {
         timer_queue::remove(*this);
@@ -239,6 +240,7 @@ void subscriber_queue::drop(item_id item, scope where) noexcept {
     const scope other = where == scope::one ? scope::everywhere : scope::one;
     if (!wanted_.contains({item, other})) refused_.erase(item);
     wake_watchers();  // the others may all be live
+    if (wanted_.empty()) answered();
 }
 
 void subscriber_queue::refused(item_id item, const error& why) noexcept {
@@ -261,6 +263,7 @@ void subscriber_queue::end(const error& why) noexcept {
     report_gaps_now(std::nullopt);
     ended_ = why;
     holds_ = false;
+    as_holder_.unlink();
     timer_queue::remove(*this);
     waiters_.wake_all_threads(awaited::message);
     wake_watchers();
@@ -302,11 +305,10 @@ void subscriber_queue::wake(const channel_handler_ptr& own) {
     }
 }
 
-void subscriber_queue::answered() {
+void subscriber_queue::answered() noexcept {
+    as_pinger_.unlink();
     waiters_.wake_all_threads(awaited::pong);
-    if (!waiters_.has_calls(awaited::pong)) return;
-    answered_ = true;
-    defer();
+    if (waiters_.has_calls(awaited::pong)) defer();
 }
 
 void subscriber_queue::wake_watchers() {
@@ -322,27 +324,36 @@ void subscriber_queue::defer() {
     engine_->defer(*this);
 }
 
-// Only subscriptions have answers to wait for, not monitors.
-void subscriber_queue::await_answers() noexcept {
-    if (hub_ != nullptr) static_cast<subscription_hub*>(hub_)->await_answers();
+// For ping(), which monitors do not have.
+subscription_hub& subscriber_queue::subscriptions_hub() const noexcept {
+    return static_cast<subscription_hub&>(*hub_);
 }
 
-void subscriber_queue::add(queue_waiter& w, interest::kind what) {
-    waiters_.add(w, what);
-    if (what == interest::kind::pong) await_answers();
+std::size_t subscriber_queue::pings_with_result() const noexcept {
+    if (!waiters_.has_calls(awaited::pong)) return 0;
+    if (ended_ || wanted_.empty()) return waiters_.calls(awaited::pong);
+    return waiters_.pings_until(subscriptions_hub().answered_until());
 }
 
-void subscriber_queue::remove(queue_waiter& w) noexcept {
-    waiters_.remove(w);
+void subscriber_queue::watch_first_ping() {
+    if (!waiters_.has_calls(awaited::pong)) return;
+    const io::time_point sent = waiters_.first_ping();
+    if (ended_ || wanted_.empty() || sent <= subscriptions_hub().answered_until()) return defer();
+    subscriptions_hub().await_answers(*this, sent);
+}
+
+void subscriber_queue::add(queue_waiter& w, const interest& what) noexcept {
+    waiters_.add(w, what.what);
+    if (what.what == awaited::pong) subscriptions_hub().await_answers(*this, what.since);
 }
 
 void subscriber_queue::add(detail::subscriber_wait& w, const interest& what) {
-    const bool for_pong = what.what == interest::kind::pong;
-    waiters_.add(w, what.what);
-    if (for_pong) await_answers();
-    if (!has_result(what)) return;
-    answered_ = answered_ || for_pong;
-    defer();
+    waiters_.add(w, what);
+    if (what.what == awaited::pong) {
+        watch_first_ping();
+    } else if (has_result(what)) {
+        defer();
+    }
 }
 
 bool subscriber_queue::has_result(const interest& what) const {
@@ -382,10 +393,11 @@ void subscriber_queue::run() noexcept {
     const std::size_t takers = waiters_.calls(awaited::message);
     const std::size_t most = ended_ ? takers : std::min(takers, queue_.size_with_events());
     const std::size_t most_ready = readiness() ? waiters_.calls(awaited::readiness) : 0;
-    const std::size_t most_pings = std::exchange(answered_, false) ? waiters_.calls(awaited::pong) : 0;
+    const std::size_t most_pings = pings_with_result();
     waiters_.wake_calls(lock, awaited::message, most);
     waiters_.wake_calls(lock, awaited::readiness, most_ready);
     waiters_.wake_calls(lock, awaited::pong, most_pings);
+    watch_first_ping();
     lock.unlock();  // before `self` may destroy this object and the handler
 }
 
@@ -487,7 +499,7 @@ void subscriber_queue::made_room() {
 
 io::time_point subscriber_queue::ping() {
     const auto now = io::clock::now();
-    if (hub_ != nullptr) static_cast<subscription_hub*>(hub_)->ping();  // monitors have no such function
+    if (hub_ != nullptr) subscriptions_hub().ping();
     return now;
 }
 
@@ -497,7 +509,7 @@ std::optional<result<std::chrono::microseconds>> subscriber_queue::pong(io::time
     if (wanted_.empty()) {
         return outcome{error{errc::invalid_argument, "there is no subscription, so there is no connection to check"}};
     }
-    if (!static_cast<subscription_hub*>(hub_)->answered_since(since)) return std::nullopt;
+    if (subscriptions_hub().answered_until() < since) return std::nullopt;
     return outcome{std::chrono::duration_cast<std::chrono::microseconds>(io::clock::now() - since)};
 }
 
@@ -521,9 +533,8 @@ void subscriber_queue::close(std::unique_lock<std::mutex>& lock) {
     stop_ = true;
     end(base::brief_error(errc::client_closed, "the subscriber was closed"));
     if (hub_ != nullptr) {
-        message_source& left = *std::exchange(hub_, nullptr);
-        left.remove(*this);
-        subscription_hubs::of(*engine_).release(left);
+        std::exchange(hub_, nullptr)->remove(*this);
+        subscription_hubs::of(*engine_).release(*this);
     }
     engine_->flush_soon();  // a handler may be waiting for threads that this wakes
     if (running_ == io::this_thread_id() || handler_call::is_here(*engine_) || engine_->turns().completing_here())

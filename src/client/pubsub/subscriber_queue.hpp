@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <map>
@@ -14,10 +15,14 @@
 #include <mutex>
 #include <new>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
+
+#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
 
 #include "client/connection/timer_queue.hpp"
 #include "client/engine/engine.hpp"
@@ -63,11 +68,13 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     using wanted = std::map<std::pair<item_id, scope>, bool>;  // true: the subscription is live
     using interest = detail::subscriber_interest;
 
+    /// @param number           larger than that of the client's earlier subscribers
     /// @param waiting_threads  runs the event loop for threads that wait; nullptr: the event loop always runs
-    subscriber_queue(engine& e, message_source* hub, const subscriber_options& options,
+    subscriber_queue(engine& e, std::uint64_t number, message_source* hub, const subscriber_options& options,
                      leader_follower* waiting_threads);
     ~subscriber_queue() override;
 
+    [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
     [[nodiscard]] message_source* hub() const noexcept { return hub_; }
     [[nodiscard]] const subscriber_options& options() const noexcept { return options_; }
     /// The engine. nullptr in a forked child, where only end_reason() may be called. Requires no lock.
@@ -106,8 +113,8 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     /// more.
     void ask_anew() noexcept { shut_out_.reset(); }
     void count_gap() noexcept { ++stats_.gaps; }
-    /// A connection has answered a PING, or has been made.
-    void answered();
+    /// Callers of ping() may have a result.
+    void answered() noexcept;
     /// No more messages will arrive.
     void end(const error& why) noexcept;
     /// The subscriber has failed, and this subscription is about to be removed. Its handler still gets the queued
@@ -120,8 +127,6 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     /// The hub is being destroyed.
     void leave_hub() noexcept { hub_ = nullptr; }
     [[nodiscard]] bool ended() const noexcept { return ended_.has_value(); }
-    /// Whether the hub has stopped reading because of this queue.
-    [[nodiscard]] bool holds() const noexcept { return holds_; }
 
     // --- called by the public classes ---
 
@@ -158,12 +163,13 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     /// Whether all subscriptions are live; nullopt: not yet. An error: one was refused, or no more messages will
     /// arrive.
     [[nodiscard]] std::optional<result<void>> readiness() const;
-    [[nodiscard]] bool subscribed() const noexcept { return hub_ != nullptr && (!wanted_.empty() || leaving_ != 0); }
+    [[nodiscard]] bool subscribed() const noexcept {
+        return hub_ != nullptr && (!wanted_.empty() || !leaving_.empty());
+    }
     [[nodiscard]] subscriber_stats statistics() const;
 
-    /// Threads that wait.
-    void add(queue_waiter& w, interest::kind what);
-    void remove(queue_waiter& w) noexcept;
+    /// Adds a thread that waits. It must still have the lock when it destroys `w`.
+    void add(queue_waiter& w, const interest& what) noexcept;
     /// Adds an asynchronous call that waits. It is notified without the lock.
     void add(detail::subscriber_wait& w, const interest& what);
     /// False: the call is being notified.
@@ -184,6 +190,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     friend class subscription_hub;
 
     using awaited = interest::kind;
+    using unlinks_itself = boost::intrusive::link_mode<boost::intrusive::auto_unlink>;
     using queue_gaps = features::queue_gaps<channel_handler_ptr>;
 
     // With an event loop, messages for handlers of single subscriptions have a queue of their own. Threads that wait
@@ -212,7 +219,9 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     bool add_due_gaps(message_queue& to) noexcept;
     void wake(const channel_handler_ptr& own);
     void wake_watchers();
-    void await_answers() noexcept;
+    [[nodiscard]] subscription_hub& subscriptions_hub() const noexcept;
+    [[nodiscard]] std::size_t pings_with_result() const noexcept;
+    void watch_first_ping();
     void defer();
     void hold();
     void go_on();
@@ -225,6 +234,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     void call_from_loop(const message_handler& handler, message& m) const noexcept;
 
     std::shared_ptr<engine> engine_;
+    std::uint64_t number_;
     message_source* hub_;  // nullptr after close()
     subscriber_options options_;
     leader_follower* waiting_threads_;
@@ -235,11 +245,13 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     wanted wanted_;
     std::size_t most_wanted_ = 0;  // the largest size of wanted_ at an event
     std::size_t live_ = 0;
-    std::size_t leaving_ = 0;  // unsubscriptions that are not confirmed yet
+    std::set<item_id> leaving_;  // unsubscriptions that are not confirmed yet
     subscriber_stats stats_;
-    bool behind_ = false;              // messages have been dropped since the queue was last empty
-    bool has_failed_for_gap_ = false;  // take() has, and since then no message was taken and no gap added
-    bool holds_ = false;
+    bool behind_ = false;  // messages have been dropped since the queue was last empty
+    // take() has returned the error for a gap. Gaps that were reported together with that one are skipped. The next
+    // message or a new gap resets this.
+    bool has_failed_for_gap_ = false;
+    bool holds_ = false;        // the hub has stopped reading because of this queue
     bool reads_again_ = false;  // see takes_turn()
     protocol::consumer_patience patience_;
     std::optional<error> ended_;
@@ -249,7 +261,10 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     std::map<std::tuple<channel_kind, scope, std::string>, channel_handler_ptr> outliving_;  // see outlive()
 
     subscriber_waiters waiters_;
-    bool answered_ = false;  // a PING was answered since the calls that wait for one were last checked
+    // Its places in the containers of a subscription_hub.
+    boost::intrusive::list_member_hook<unlinks_itself> as_holder_;
+    boost::intrusive::set_member_hook<unlinks_itself> as_pinger_;
+    io::time_point first_ping_;  // the key of as_pinger_
     exception_handler on_exception_;
     push_handler on_push_;
     message_handler handler_;

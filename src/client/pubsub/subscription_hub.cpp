@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <new>
+#include <ranges>
 #include <utility>
 
 #include "base/brief_error.hpp"
@@ -56,23 +57,18 @@ void subscription_hub::join(subscriber_queue& f, channel_kind kind, std::string_
     const item_id known = subscriptions_.find(kind, name);
     if (known != subscriptions::no_item) {
         if (f.subscriptions().contains({known, where})) {
-            for (member& m : audience_of(known).members) {
-                if (m.who == &f) m.how.set_handler(how.handler);
-            }
+            audiences_[known].members.at(f.number()).how.set_handler(how.handler);
             return;
         }
-        said_goodbye(audience_of(known), kind, name);
+        said_goodbye(known, kind, name);
     }
     const item_id item = subscriptions_.want(kind, name, where);
     member* joined = nullptr;
     try {
-        auto& members = audience_of(item).members;
-        auto found = std::find_if(members.begin(), members.end(), [&](const member& m) { return m.who == &f; });
-        if (found == members.end()) found = members.insert(found, {.who = &f, .how = how});
-        (where == scope::one ? found->once : found->everywhere) = true;
-        found->how.set_handler(how.handler);
+        joined = &audience_of(item).members.try_emplace(f.number(), member{.who = &f, .how = how}).first->second;
+        (where == scope::one ? joined->once : joined->everywhere) = true;
+        joined->how.set_handler(how.handler);
         f.subscriptions().emplace(std::pair{item, where}, false);
-        joined = &*found;
     } catch (const std::bad_alloc&) {
         step_out(f, item, where);
         throw;
@@ -91,11 +87,12 @@ void subscription_hub::step_out(subscriber_queue& f, item_id item, scope where) 
     subscriptions_.unwant(item, where);
     if (item >= audiences_.size()) return;  // join() has failed before it was added
     auto& members = audiences_[item].members;
-    const auto found = std::find_if(members.begin(), members.end(), [&](const member& m) { return m.who == &f; });
+    const auto found = members.find(f.number());
     if (found == members.end()) return;
-    (where == scope::one ? found->once : found->everywhere) = false;
-    if (found->once || found->everywhere) return;
-    if (found->how.handler) found->how.handler->end();
+    member& m = found->second;
+    (where == scope::one ? m.once : m.everywhere) = false;
+    if (m.once || m.everywhere) return;
+    if (m.how.handler) m.how.handler->end();
     members.erase(found);
     if (members.empty()) audiences_[item].refusal.reset();
 }
@@ -105,14 +102,14 @@ void subscription_hub::leave(subscriber_queue& f, channel_kind kind, std::string
     const item_id item = subscriptions_.find(kind, name);
     if (item == subscriptions::no_item || !f.subscriptions().contains({item, where})) return;
     audience& left = audience_of(item);
-    const auto as =
-        std::find_if(left.members.begin(), left.members.end(), [&](const member& m) { return m.who == &f; });
-    // A handler is not called after this, and nobody may be taking the subscriber's other events.
-    left.leaving.push_back({.who = &f, .confirmations = as->how.confirmations && !as->how.handler});
-    ++f.leaving_;
+    const subscription_terms& how = left.members.at(f.number()).how;
+    left.leaving.reserve(left.leaving.size() + 1);  // so that both record it, or neither
+    f.leaving_.insert(item);
+    // A handler is not called after this, and the program may not be reading the subscriber's other events.
+    left.leaving.push_back({.who = &f, .confirmations = how.confirmations && !how.handler});
     step_out(f, item, where);
     // If other subscribers remain, the client stays subscribed, and there is no confirmation to wait for.
-    if (!left.members.empty()) said_goodbye(left, kind, name);
+    if (!left.members.empty()) said_goodbye(item, kind, name);
 }
 
 void subscription_hub::leave_all(subscriber_queue& f, channel_kind kind, scope where) {
@@ -124,8 +121,7 @@ void subscription_hub::leave_all(subscriber_queue& f, channel_kind kind, scope w
     for (const item_id item : all) leave(f, kind, std::string{subscriptions_.name(item)}, where);
 }
 
-void subscription_hub::adopt(subscriber_queue& f) {
-    add(f);
+void subscription_hub::adopt(subscriber_queue& f) noexcept {
     f.hub_->remove(f);
     f.hub_ = this;
 }
@@ -135,10 +131,12 @@ void subscription_hub::remove(subscriber_queue& f) noexcept {
         const auto [item, where] = f.subscriptions().begin()->first;
         step_out(f, item, where);
     }
-    if (f.leaving_ != 0) {
-        for (audience& a : audiences_) std::erase_if(a.leaving, [&](const leaver& l) { return l.who == &f; });
+    for (const item_id item : std::exchange(f.leaving_, {})) {
+        std::erase_if(audiences_[item].leaving, [&](const leaver& l) { return l.who == &f; });
     }
-    std::erase(subscribers_, &f);
+    subscribers_.erase(f.number());
+    f.as_holder_.unlink();
+    f.as_pinger_.unlink();
     std::erase(failed_, &f);
     settle();
     resume();
@@ -155,24 +153,31 @@ void subscription_hub::ping() {
     }
 }
 
-bool subscription_hub::answered_since(io::time_point then) const noexcept {
-    if (subscriptions_.waits_for_link()) return false;
-    bool any = false;
+void subscription_hub::await_answers(subscriber_queue& f, io::time_point sent) noexcept {
+    if (f.as_pinger_.is_linked() && f.first_ping_ <= sent) return;
+    f.as_pinger_.unlink();
+    f.first_ping_ = sent;
+    pingers_.insert(f);
+}
+
+io::time_point subscription_hub::answered_until() const noexcept {
+    constexpr auto never = io::time_point::min();
+    if (subscriptions_.waits_for_link()) return never;
+    std::optional<io::time_point> until;
     for (const auto& [node, link] : links_) {
-        if (link->opening() || (link->ready() && subscriptions_.sure_since(node) < then)) return false;
-        any = any || link->ready();
+        if (link->opening()) return never;
+        if (link->ready()) until = std::min(until.value_or(io::time_point::max()), subscriptions_.sure_since(node));
     }
-    return any;
+    return until.value_or(never);
 }
 
 void subscription_hub::answered() noexcept {
-    attempt([this] {
-        for (subscriber_queue* const f : subscribers_) f->answered();
-        awaited_ = false;
-    });
+    const io::time_point until = answered_until();
+    while (!pingers_.empty() && pingers_.begin()->first_ping_ <= until) pingers_.begin()->answered();
 }
 
-void subscription_hub::pause() {
+void subscription_hub::pause(subscriber_queue& f) {
+    holders_.push_back(f);
     paused_ = true;
     for (auto& [node, link] : links_) {
         if (link->ready()) link->pause();
@@ -180,8 +185,7 @@ void subscription_hub::pause() {
 }
 
 void subscription_hub::resume() noexcept {
-    if (!paused_) return;  // first, since there may be very many subscribers, and each calls this when it leaves
-    if (std::any_of(subscribers_.begin(), subscribers_.end(), [](const auto* f) { return f->holds(); })) return;
+    if (!paused_ || !holders_.empty()) return;
     paused_ = false;
     attempt([this] {
         std::vector<subscription_link*> all;  // a copy, since a message may open another link
@@ -230,7 +234,7 @@ bool subscription_hub::receives_from(routing::node_id node) const noexcept {
 void subscription_hub::close(const error& why) {
     closed_ = true;
     timer_queue::remove(*this);
-    for (subscriber_queue* const f : subscribers_) {
+    for (subscriber_queue* const f : subscribers_ | std::views::values) {
         f->end(why);
         f->leave_hub();
     }
@@ -255,14 +259,14 @@ void subscription_hub::settle() noexcept {
     } else {
         timer_queue::remove(*this);
     }
-    if (awaited_) answered();  // also when a connection is not needed any more
+    if (!pingers_.empty()) answered();  // also when a connection is not needed any more
 }
 
 void subscription_hub::settle_once() {
     for (subscriber_queue* const f : std::exchange(failed_, {})) {
         while (!f->subscriptions().empty()) {
             const auto [item, where] = f->subscriptions().begin()->first;
-            channel_handler_ptr& own = std::ranges::find(audiences_[item].members, f, &member::who)->how.handler;
+            channel_handler_ptr& own = audiences_[item].members.at(f->number()).how.handler;
             if (own && f->outlive(subscriptions_.kind(item), subscriptions_.name(item), where, own)) own.reset();
             step_out(*f, item, where);
         }
@@ -342,9 +346,10 @@ void subscription_hub::check(routing::node_id node) {
 }
 
 // Notifies the subscribers that have left.
-void subscription_hub::said_goodbye(audience& to, channel_kind kind, std::string_view name) noexcept {
-    for (const leaver& l : std::exchange(to.leaving, {})) {
-        --l.who->leaving_;
+void subscription_hub::said_goodbye(item_id item, channel_kind kind, std::string_view name) noexcept {
+    if (item >= audiences_.size()) return;  // join() has failed before it was added
+    for (const leaver& l : std::exchange(audiences_[item].leaving, {})) {
+        l.who->leaving_.erase(item);
         if (l.confirmations) tell_one(*l.who, message_kind::unsubscribed, kind, name, {});
     }
 }
@@ -385,7 +390,7 @@ void subscription_hub::tell(const subscriptions::notice& n) noexcept {
     if (n.item >= audiences_.size()) return;  // it has no subscribers yet
     audience& to = audiences_[n.item];
     if (n.what == message_kind::unsubscribed) {
-        said_goodbye(to, n.kind, n.name);
+        said_goodbye(n.item, n.kind, n.name);
         if (last_item_ == n.item) last_item_ = subscriptions::no_item;
         return;
     }
@@ -397,7 +402,7 @@ void subscription_hub::tell(const subscriptions::notice& n) noexcept {
             // Those who subscribe later wait until their timeout.
         }
     }
-    for (member& m : to.members) tell_member(m, n);
+    for (member& m : to.members | std::views::values) tell_member(m, n);
 }
 
 // What continues or interrupts the subscription of the client can be the beginning for a subscriber that joined later.
@@ -465,7 +470,7 @@ void subscription_hub::shut_out(const error& why) noexcept {
     const bool others = std::any_of(links_.begin(), links_.end(),
                                     [](const auto& known) { return known.second->opening() || known.second->ready(); });
     if (others) return;
-    for (subscriber_queue* const f : subscribers_) f->shut_out(why);
+    for (subscriber_queue* const f : subscribers_ | std::views::values) f->shut_out(why);
 }
 
 void subscription_hub::message(const subscription_link& by, channel_kind kind, std::string_view name,
@@ -480,7 +485,7 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
     if (!subscriptions_.takes(item, by.node())) return;
     const auto goes = subscriptions_.delivery_of(item, by.node(), channel, engine_.router());
     const std::string_view pattern = kind == channel_kind::pattern ? name : std::string_view{};
-    for (const member& m : audiences_[item].members) {
+    for (const member& m : audiences_[item].members | std::views::values) {
         if (!(m.once && goes.once) && !(m.everywhere && goes.everywhere)) continue;
         m.who->accept(kind, channel, pattern, payload, by.on()->at(), {item, by.sure_since()}, m.how.handler);
     }
@@ -489,7 +494,7 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
 }
 
 void subscription_hub::other_push(const subscription_link& by, reply_view push) noexcept {
-    for (const subscriber_queue* const f : subscribers_) {
+    for (const subscriber_queue* const f : subscribers_ | std::views::values) {
         if (!f->on_push()) continue;
         try {
             f->on_push()(by.on()->at(), push);

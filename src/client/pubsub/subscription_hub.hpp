@@ -4,12 +4,17 @@
 // Everything here requires the engine's lock.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <new>
 #include <optional>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
+
+#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
 
 #include "client/connection/timer_queue.hpp"
 #include "client/pubsub/message_source.hpp"
@@ -35,11 +40,10 @@ class subscription_hub final : public message_source, private timed {
 
     // --- called by subscribers ---
 
-    void add(subscriber_queue& f) override { subscribers_.push_back(&f); }
-    /// Takes over a subscriber without subscriptions.
-    void adopt(subscriber_queue& f);
+    void add(subscriber_queue& f) override { subscribers_.emplace(f.number(), &f); }
+    /// After add(): takes a subscriber without subscriptions away from its hub.
+    void adopt(subscriber_queue& f) noexcept;
     void remove(subscriber_queue& f) noexcept override;
-    [[nodiscard]] bool has_subscribers() const noexcept override { return !subscribers_.empty(); }
     /// If the subscription exists already, only its handler is replaced.
     void join(subscriber_queue& f, channel_kind kind, std::string_view name, scope where,
               const subscription_terms& how);
@@ -51,12 +55,13 @@ class subscription_hub final : public message_source, private timed {
     void settle() noexcept;
     /// Sends a PING on each connection.
     void ping();
-    /// A subscriber waits for the answers, until its answered() is called.
-    void await_answers() noexcept { awaited_ = true; }
-    /// Whether each connection has answered something that was sent since then, or was made since then. False while one
-    /// is missing.
-    [[nodiscard]] bool answered_since(io::time_point then) const noexcept;
-    void pause() override;
+    /// Calls the subscriber's answered() once, when answered_until() reaches this time or an earlier one that it
+    /// awaits.
+    void await_answers(subscriber_queue& f, io::time_point sent) noexcept;
+    /// Each connection has answered something that was sent at this time or later, or was made then.
+    /// time_point::min() while one is missing.
+    [[nodiscard]] io::time_point answered_until() const noexcept;
+    void pause(subscriber_queue& f) override;
     void resume() noexcept override;
     [[nodiscard]] connection* only_connection() const noexcept override;
     [[nodiscard]] const std::optional<error>& last_problem() const noexcept override { return last_problem_; }
@@ -108,10 +113,21 @@ class subscription_hub final : public message_source, private timed {
         bool confirmations;
     };
     struct audience {
-        std::vector<member> members = {};
-        std::vector<leaver> leaving = {};  // these wait for the confirmation of the unsubscription
+        std::map<std::uint64_t, member> members = {};  // by the number of the subscriber
+        std::vector<leaver> leaving = {};              // the last member, until the server confirms the unsubscription
         std::optional<features::subscriptions::notice> refusal = {};  // the last one, until the subscription is live
     };
+
+    using as_holder = boost::intrusive::member_hook<subscriber_queue, decltype(subscriber_queue::as_holder_),
+                                                    &subscriber_queue::as_holder_>;
+    using as_pinger = boost::intrusive::member_hook<subscriber_queue, decltype(subscriber_queue::as_pinger_),
+                                                    &subscriber_queue::as_pinger_>;
+    struct by_first_ping {
+        bool operator()(const subscriber_queue& a, const subscriber_queue& b) const noexcept {
+            return a.first_ping_ < b.first_ping_;
+        }
+    };
+    using uncounted = boost::intrusive::constant_time_size<false>;
 
     // Runs work for links and topology changes. If there is no memory for it, all links are closed soon, and all
     // channels are subscribed again. Subscribers see this as a lost connection.
@@ -133,7 +149,7 @@ class subscription_hub final : public message_source, private timed {
     void tell(const features::subscriptions::notice& n) noexcept;
     void tell_member(member& m, const features::subscriptions::notice& n) const noexcept;
     void tell_watcher(const features::subscriptions::notice& n) const;
-    static void said_goodbye(audience& to, channel_kind kind, std::string_view name) noexcept;
+    void said_goodbye(item_id item, channel_kind kind, std::string_view name) noexcept;
     void step_out(subscriber_queue& f, item_id item, scope where) noexcept;
     static void tell_one(subscriber_queue& f, message_kind what, channel_kind kind, std::string_view name,
                          const channel_handler_ptr& own) noexcept;
@@ -145,8 +161,12 @@ class subscription_hub final : public message_source, private timed {
     std::optional<endpoint> named_home_;
     features::subscriptions subscriptions_;
     std::unordered_map<routing::node_id, std::unique_ptr<subscription_link>> links_;
-    std::vector<audience> audiences_;  // indexed by item
-    std::vector<subscriber_queue*> subscribers_;
+    std::vector<audience> audiences_;                         // indexed by item
+    std::map<std::uint64_t, subscriber_queue*> subscribers_;  // by number
+    // Those that need a pause, and those that wait for the answers to a PING.
+    boost::intrusive::list<subscriber_queue, as_holder, uncounted> holders_;
+    boost::intrusive::multiset<subscriber_queue, as_pinger, uncounted, boost::intrusive::compare<by_first_ping>>
+        pingers_;
     std::vector<subscriber_queue*> failed_;
     std::optional<error> last_problem_;
     item_id last_item_ = features::subscriptions::no_item;  // the item of the last message
@@ -156,7 +176,6 @@ class subscription_hub final : public message_source, private timed {
     bool paused_ = false;
     bool closed_ = false;
     bool begins_anew_ = false;
-    bool awaited_ = false;  // subscribers may wait for answers
 };
 
 }  // namespace valkeyxx::clients

@@ -2,6 +2,8 @@
 // reading, and one monitor_hub for each monitor.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -37,8 +39,8 @@ class subscription_hubs final : public subscription_service {
                                                  leader_follower* waiting_threads);
     /// From now on this node serves the subscriber's channels and patterns. Requires that it has no subscriptions.
     void use_node(subscriber_queue& subscriber, const endpoint& node);
-    /// A subscriber of the hub has left.
-    void release(message_source& hub);
+    /// The subscriber has left its source. Destroys the source if it was the subscriber's own.
+    void release(const subscriber_queue& subscriber) noexcept;
 
     void map_changed() override;
     void no_map(const error& why) override;
@@ -53,8 +55,9 @@ class subscription_hubs final : public subscription_service {
                                                              leader_follower* waiting_threads);
 
     engine& engine_;
-    std::optional<error> why_no_map_;  // set while there is no topology
-    std::vector<std::unique_ptr<message_source>> own_;
+    std::optional<error> why_no_map_;                               // set while there is no topology
+    std::uint64_t subscribers_ = 0;                                 // that were ever made
+    std::map<std::uint64_t, std::unique_ptr<message_source>> own_;  // by the number of their subscriber
     std::unique_ptr<subscription_hub> common_;
 };
 

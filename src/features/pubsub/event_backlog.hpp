@@ -1,4 +1,5 @@
-// The events that wait for a subscriber. Their number stays bounded if nobody takes them, yet no gap is lost.
+// The events that wait for a subscriber. Their number stays bounded if the program does not read them, yet no gap is
+// lost.
 #pragma once
 
 #include <algorithm>

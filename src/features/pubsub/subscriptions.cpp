@@ -84,6 +84,10 @@ auto subscriptions::want(channel_kind kind, std::string_view name, scope where) 
     } else if (where == scope::everywhere || i.notifications) {
         at_all_primaries_.insert(id);
     }
+    if (kind != channel_kind::shard && where == scope::one) {
+        if (at_home_.empty()) home_slot_ = i.slot;
+        at_home_.insert(id);
+    }
     if (!i.wanted()) {
         i.was_live = i.told_refusal = i.by_itself = false;
         i.redirects = 0;
@@ -94,8 +98,8 @@ auto subscriptions::want(channel_kind kind, std::string_view name, scope where) 
     if (widened) i.nodes.clear();  // those that follow are new for this subscriber only
     if (where == scope::everywhere && kind != channel_kind::shard) {
         ++i.wanted_everywhere;
-    } else if (++i.wanted_once == 1 && kind != channel_kind::shard) {
-        if (at_home_++ == 0) home_slot_ = i.slot;
+    } else {
+        ++i.wanted_once;
     }
     ++wishes_;
     return id;
@@ -105,8 +109,8 @@ void subscriptions::unwant(item_id id, scope where) noexcept {
     item& i = items_[id];
     if (where == scope::everywhere && i.kind != channel_kind::shard) {
         --i.wanted_everywhere;
-    } else if (--i.wanted_once == 0 && i.kind != channel_kind::shard) {
-        --at_home_;
+    } else if (--i.wanted_once == 0) {
+        at_home_.erase(id);
     }
     --wishes_;
     mark(id);
@@ -135,7 +139,7 @@ void subscriptions::begin_anew() noexcept {
         l.is = link::state::closed;
         l.lost = false;
         l.retry_at = {};
-        l.places = 0;
+        l.items.clear();
         l.waiting.clear();
         l.said.clear();
     }
@@ -160,7 +164,8 @@ void subscriptions::mark_waiting(link& l) {
 // --- events ----------------------------------------------------------------------------------------------------------
 
 void subscriptions::drop_place(item_id id, routing::node_id node) {
-    unsettled_link(node).places -= std::erase_if(items_[id].places, [=](const place& p) { return p.node == node; });
+    unsettled_link(node).items.erase(id);
+    std::erase_if(items_[id].places, [=](const place& p) { return p.node == node; });
     if (items_[id].former == node) items_[id].former = routing::no_node;
     mark(id);
 }
@@ -201,14 +206,10 @@ void subscriptions::link_lost(routing::node_id node, bool alive, time_point now)
     // After the loss of a working link, the client reconnects at once. Otherwise settle() chooses the time.
     l.retry_at = alive && l.failures == 1 && !is_again ? now : time_point::max();
     mark_waiting(l);
-    if (l.places != 0) {
-        for (item_id id = 0; id < items_.size(); ++id) {
-            const place* const p = place_at(items_[id].places, node);
-            if (p == nullptr) continue;
-            const bool confirmed = p->how == standing::confirmed;
-            drop_place(id, node);
-            if (confirmed) lose(id, node, l.sure);
-        }
+    for (const item_id id : std::exchange(l.items, {})) {
+        const bool confirmed = place_at(items_[id].places, node)->how == standing::confirmed;
+        drop_place(id, node);
+        if (confirmed) lose(id, node, l.sure);
     }
     if (alive) return;
     want_refresh_ = true;
@@ -419,16 +420,14 @@ bool subscriptions::is_bad(routing::node_id node) const {
 }
 
 void subscriptions::choose_home(routing::router& routes, time_point now) {
-    if (at_home_ == 0) {
+    if (at_home_.empty()) {
         home_ = routing::no_node;
         return;
     }
     const routing::node_id better = named_home_ ? routes.member_at(*named_home_) : next_home(routes, now);
     if (better == home_) return;
     home_ = better;
-    for (item_id id = 0; id < items_.size(); ++id) {
-        if (items_[id].used && items_[id].kind != channel_kind::shard) mark(id);
-    }
+    for (const item_id id : at_home_) mark(id);
 }
 
 // A move loses messages. So a home that works is left only for the primary of the slot, once the link to that is ready.
@@ -542,7 +541,7 @@ void subscriptions::ask(item_id id, routing::node_id node, time_point now) {
         auto& places = items_[id].places;
         const auto next = std::find_if(places.begin(), places.end(), [=](const place& p) { return p.node > node; });
         places.insert(next, {.node = node, .how = standing::asked});
-        ++l.places;
+        l.items.insert(id);
         say(id, node, true);
         return;
     }
@@ -647,7 +646,7 @@ void subscriptions::forget(item_id id) {
 void subscriptions::close_unused(time_point now) {
     for (auto next = unsettled_.begin(); next != unsettled_.end();) {
         link& l = links_.at(*next);
-        if (l.is != link::state::ready || l.places != 0 || !l.said.empty()) {
+        if (l.is != link::state::ready || !l.items.empty() || !l.said.empty()) {
             l.unused_since.reset();
         } else if (!l.unused_since) {
             l.unused_since = now;
@@ -659,7 +658,7 @@ void subscriptions::close_unused(time_point now) {
             steps_.push_back({.what = step::act::close, .node = *next});
         }
         const bool stays =
-            l.is == link::state::ready ? l.places == 0 : l.is == link::state::closed && !l.waiting.empty();
+            l.is == link::state::ready ? l.items.empty() : l.is == link::state::closed && !l.waiting.empty();
         next = stays ? std::next(next) : unsettled_.erase(next);
     }
 }
@@ -673,7 +672,7 @@ auto subscriptions::due() const -> std::optional<time_point> {
     for (const routing::node_id node : unsettled_) {
         const link& l = links_.at(node);
         if (l.is == link::state::closed && !l.waiting.empty()) note(l.retry_at);
-        if (l.is == link::state::ready && l.places == 0 && l.said.empty())
+        if (l.is == link::state::ready && l.items.empty() && l.said.empty())
             note(l.unused_since.value_or(time_point{}) + linger);
     }
     return soonest;
@@ -691,10 +690,9 @@ bool subscriptions::takes(item_id id, routing::node_id node) noexcept {
 }
 
 bool subscriptions::needs(routing::node_id node) const noexcept {
-    return std::any_of(items_.begin(), items_.end(), [node](const item& i) {
-        const place* const p = place_at(i.places, node);
-        return p != nullptr && p->wanted;
-    });
+    const auto found = links_.find(node);
+    const auto is_wanted = [&](item_id id) { return place_at(items_[id].places, node)->wanted; };
+    return found != links_.end() && std::ranges::any_of(found->second.items, is_wanted);
 }
 
 bool subscriptions::waits_for_link() const noexcept {

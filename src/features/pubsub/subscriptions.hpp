@@ -240,7 +240,7 @@ class subscriptions {
         time_point ready_at{};
         time_point retry_at{};
         std::optional<time_point> unused_since = {};
-        std::size_t places = 0;
+        std::set<item_id> items = {};    // those that have a place at its node
         std::set<item_id> waiting = {};  // for the link to become ready
         subscription_dialogue said = {};
     };
@@ -327,6 +327,7 @@ class subscriptions {
     std::set<routing::node_id> unsettled_;  // the links that settle() looks at; the others are in use, or not wanted
     channels_of_slots by_slots_;
     std::set<item_id> at_all_primaries_;  // items that are or were wanted from them
+    std::set<item_id> at_home_;           // items that are wanted from one node and have no slot
     std::deque<item_id> marked_;
     std::set<std::pair<time_point, item_id>> retries_;
     std::map<group, std::vector<item_id>> to_say_;
@@ -335,7 +336,6 @@ class subscriptions {
     std::optional<endpoint> named_home_;
     routing::node_id home_ = routing::no_node;
     std::uint16_t home_slot_ = 0;  // of the first channel or pattern
-    std::size_t at_home_ = 0;      // number of items that are wanted from one node and have no slot
     std::size_t wishes_ = 0;       // number of calls of want() without an unwant()
     std::uint64_t adoptions_ = 0;
     std::pair<routing::node_id, routing::node_id> only_nodes_{routing::no_node, routing::no_node};  // primary, source

@@ -1,4 +1,4 @@
-// Events that nobody takes need bounded memory, and no gap is lost.
+// Events that the program does not read need bounded memory, and no gap is lost.
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -104,7 +104,8 @@ using awaited = detail::subscriber_interest::kind;
 // Waits until `look` returns a result, or until the deadline. Requires an owner. If the client is closed or the call is
 // cancelled, there is a result, too.
 template <class Look>
-auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point deadline, Look look) -> decltype(look()) {
+auto wait_for(clients::subscriber_queue& queue, const detail::subscriber_interest& what, io::time_point deadline,
+              Look look) -> decltype(look()) {
     if (clients::caller_cancelled()) return clients::cancelled_by_scope();
     const auto engine = queue.owner();
     std::unique_lock lock{engine->mutex()};
@@ -120,7 +121,6 @@ auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point dea
         clients::allow_cancelling(waiter);
         queue.add(waiter, what);
         queue.waiting_threads()->wait(lock, waiter, deadline);
-        queue.remove(waiter);
     }
     return found;
 }
@@ -268,7 +268,7 @@ std::optional<message> subscriber::take_until(std::chrono::steady_clock::time_po
         if (!queue->owner()) throw exception{queue->end_reason()};
         std::optional<clients::handler_call> handling;  // ends after `own`, which may be the last owner of the handler
         clients::channel_handler_ptr own;
-        auto taken = wait_for(*queue, awaited::message, deadline, [&] {
+        auto taken = wait_for(*queue, {awaited::message}, deadline, [&] {
             auto found = queue->take(only_messages, own);
             if (own) handling.emplace(*queue);
             if (own && !left) left = queue->waiting();
@@ -317,7 +317,8 @@ result<std::chrono::microseconds> subscriber::ping(time_span timeout) {
         const clients::engine::call_scope locked{*engine};
         sent = queue->ping();
     }
-    const auto found = wait_for(*queue, awaited::pong, base::later(sent, timeout), [&] { return queue->pong(sent); });
+    const auto found =
+        wait_for(*queue, {awaited::pong, sent}, base::later(sent, timeout), [&] { return queue->pong(sent); });
     if (found) return *found;
     return not_in_time(*queue, timeout, "not every connection with subscriptions has answered a PING");
 }
@@ -331,7 +332,7 @@ result<void> subscriber::ready(time_span timeout) {
     } else {
         return queue->end_reason();
     }
-    const auto found = wait_for(*queue, awaited::readiness, base::later(io::clock::now(), timeout),
+    const auto found = wait_for(*queue, {awaited::readiness}, base::later(io::clock::now(), timeout),
                                 [&] { return queue->readiness(); });
     if (found) return *found;
     return not_in_time(*queue, timeout);
