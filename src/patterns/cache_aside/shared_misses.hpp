@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -26,7 +27,8 @@ class shared_misses {
         const void* leader = nullptr;
         time_point leader_until = {};
         std::shared_ptr<const answer> latest = {};
-        event changed = {};
+        std::uint64_t arrivals = 0;
+        std::map<std::uint64_t, event> waiting = {};  // by the number of the caller
     };
 
   public:
@@ -38,7 +40,7 @@ class shared_misses {
         event changed = event::never();
     };
 
-    /// One call. If it ends as the leader without an answer, another one leads.
+    /// One call. If it ends as the leader without an answer, only the oldest one that waits is woken to lead.
     class caller {
       public:
         caller(shared_misses& all, const std::string& key, time_point began);
@@ -54,7 +56,8 @@ class shared_misses {
         shared_misses& all_;
         std::map<std::string, miss>::iterator miss_;
         time_point began_;
-        bool has_led_ = false;
+        std::uint64_t number_ = 0;
+        bool has_shared_ = false;
     };
 
   private:

@@ -94,10 +94,11 @@ detached background_loop::run_task(std::optional<task<>> work, event ended, time
 }
 
 void background_loop::await(const std::vector<event>& ends) noexcept {
-    const auto have_ended = [&] { return std::ranges::all_of(ends, &event::is_set); };
-    if (have_ended()) return;
-    std::unique_lock guard{mutex_};
-    task_ended_.wait(guard, have_ended);
+    for (const event& ended : ends) {
+        if (ended.is_set()) continue;
+        std::unique_lock guard{mutex_};
+        task_ended_.wait(guard, [&] { return ended.is_set(); });
+    }
 }
 
 task<> background_loop::sleep(time_point until, std::vector<event> ends) {

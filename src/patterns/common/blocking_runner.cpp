@@ -102,8 +102,10 @@ class blocking_runner final : public runner {
         if (closed_.is_set()) throw exception{closed_error()};
         // A closed client still runs it, so that the task can tell of that.
         if (const auto usable = client_->usable(); !usable && usable.error() != errc::client_closed) usable.value();
-        std::erase_if(task_ends_, [](const event& ended) { return ended.is_set(); });
-        task_ends_.reserve(task_ends_.size() + 1);
+        if (task_ends_.size() == task_ends_.capacity()) {  // not each time, since thousands may run
+            std::erase_if(task_ends_, [](const event& ended) { return ended.is_set(); });
+            task_ends_.reserve((2 * task_ends_.size()) + 1);
+        }
         const event ended;
         share_->background->start(*client_);
         share_->background->spawn(std::move(work), ended);

@@ -48,6 +48,29 @@ TEST(cache_aside_rules, answer_serves_only_calls_that_began_before_it_was_valid)
     EXPECT_TRUE(early.next(time_point{5s}, 1h).ready);
 }
 
+TEST(cache_aside_rules, leader_without_an_answer_wakes_one_caller_which_passes_that_on) {
+    shared_misses all;
+    std::optional<caller> leader{std::in_place, all, "k", time_point{}};
+    std::optional<caller> cancelled{std::in_place, all, "k", time_point{}};
+    std::optional<caller> successor{std::in_place, all, "k", time_point{}};
+    caller last{all, "k", {}};
+    EXPECT_TRUE(leader->next({}, 1h).leads);
+    const event second = cancelled->next({}, 1h).changed;
+    const event third = successor->next({}, 1h).changed;
+    const event fourth = last.next({}, 1h).changed;
+    leader.reset();
+    EXPECT_TRUE(second.is_set());
+    EXPECT_FALSE(third.is_set());
+    cancelled.reset();
+    EXPECT_TRUE(third.is_set());
+    EXPECT_TRUE(successor->next({}, 1h).leads);
+    EXPECT_FALSE(fourth.is_set());
+    successor->share({{cached_text{"v"}}, time_point{1s}});
+    successor.reset();
+    EXPECT_TRUE(fourth.is_set());
+    EXPECT_TRUE(last.next({}, 1h).ready);
+}
+
 TEST(cache_aside_rules, one_more_caller_leads_after_each_lease) {
     shared_misses all;
     caller first{all, "k", {}};
