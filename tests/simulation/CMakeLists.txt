@@ -31,11 +31,12 @@ if(VALKEYXX_SIMULATION_COVERAGE)
   target_link_options(valkeyxx_client_simulated PUBLIC --coverage)
 endif()
 
-# The client counts its work: machine/work.hpp. So does src/routing, which is compiled once more for that. The linker
+# The client counts its work: machine/work.hpp. So do these modules, which are compiled once more for that. The linker
 # takes the first definition of each function, so this copy stands before valkeyxx_part_logic.
-file(GLOB_RECURSE routing CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/routing/*.cpp)
+file(GLOB_RECURSE routing CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/routing/*.cpp
+  ${PROJECT_SOURCE_DIR}/src/features/pubsub/*.cpp ${PROJECT_SOURCE_DIR}/src/features/scan/*.cpp)
 add_library(valkeyxx_routing_simulated OBJECT ${routing})
-target_link_libraries(valkeyxx_routing_simulated PUBLIC valkeyxx_routing)
+target_link_libraries(valkeyxx_routing_simulated PUBLIC valkeyxx_features_pubsub valkeyxx_features_scan)
 target_link_options(valkeyxx_routing_simulated PUBLIC LINKER:--allow-multiple-definition)
 valkeyxx_compiled_together(valkeyxx_routing_simulated 100)
 target_compile_options(valkeyxx_routing_simulated PRIVATE -O1 -UNDEBUG)

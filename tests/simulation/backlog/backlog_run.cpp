@@ -10,7 +10,9 @@
 #include <utility>
 
 #include "backlog/backlog_faults.hpp"
+#include "backlog/many_subscribers.hpp"
 #include "backlog/open_calls.hpp"
+#include "backlog/open_slots.hpp"
 #include "laws/tested_client.hpp"
 #include "machine/work.hpp"
 #include "routing/retry/attempt.hpp"
@@ -230,7 +232,10 @@ outcome run(const backlog_plan& p, trace::mode m) {
     if (m == trace::mode::all) std::puts(p.text().c_str());
     outcome result = run_sizes(p, m);
     if (result.violation) result.violation->append(" [" + p.text() + "]");
-    return result;
+    if (result.violation) return result;
+    const std::uint64_t seed = p.servers.seed;
+    const outcome other = run_steps(seed % 4 == 0 ? plan_open_slots(seed) : plan_subscribers(seed), m);
+    return other.violation ? other : result;
 }
 
 }  // namespace valkeyxx::simulation::backlog

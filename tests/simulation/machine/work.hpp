@@ -6,8 +6,8 @@
 
 namespace valkeyxx::simulation {
 
-/// CMakeLists.txt has the compiler call work.cpp in each block of src/client and src/routing. Functions of the C
-/// library, such as memmove, are not counted.
+/// CMakeLists.txt has the compiler call work.cpp in each block of src/client, src/routing, and the rules for Pub/Sub
+/// and scans. Functions of the C library, such as memmove, are not counted.
 struct work_meter {
     static constexpr std::uint64_t no_limit = std::numeric_limits<std::uint64_t>::max();
 

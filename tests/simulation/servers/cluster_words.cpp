@@ -124,6 +124,16 @@ std::string info(const world& w, const node& n) {
     return text + "\r\n";
 }
 
+std::string migrations(const world& w, const node& n) {
+    std::string text;
+    for (const auto& [moving, target] : n.migrating) {
+        const chunk& slots = w.keys.chunks()[moving];
+        for (std::size_t slot = slots.first; slot <= slots.last; ++slot)
+            text += " [" + std::to_string(slot) + "->-" + w.nodes.at(target).id() + "]";
+    }
+    return text;
+}
+
 std::string nodes(const world& w, const node& n) {
     if (n.reset) {
         return n.id() + " " + ip_of(w, n, n.index()).text() + "@16379 myself,master - 0 0 " + std::to_string(n.epoch) +
@@ -146,6 +156,7 @@ std::string nodes(const world& w, const node& n) {
             text += " " + std::to_string(r.first);
             if (r.last != r.first) text += "-" + std::to_string(r.last);
         }
+        if (index == n.index() && n.lists_migrations) text += migrations(w, n);
         text += "\n";
     }
     return text;

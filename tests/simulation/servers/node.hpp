@@ -150,7 +150,8 @@ class node final : public listener {
     std::map<chunk_index, int> lies;  ///< where it sends commands for a chunk, whatever is true; nobody: nowhere
     std::map<chunk_index, int> migrating;
     std::map<chunk_index, int> importing;
-    int handing_over = 0;  ///< chunks that are another one's already, of which this one has not been told
+    bool lists_migrations = false;  ///< in CLUSTER NODES, as a real one; that is slow for chunks of many slots
+    int handing_over = 0;           ///< chunks that are another one's already, of which this one has not been told
 
     std::vector<holding> data;  ///< by key; may end before the last one
     std::vector<change> log;

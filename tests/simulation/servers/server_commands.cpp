@@ -11,6 +11,7 @@
 #include "servers/notifications.hpp"
 #include "servers/once.hpp"
 #include "servers/replies.hpp"
+#include "servers/scanning.hpp"
 #include "servers/scripts.hpp"
 #include "servers/server.hpp"
 #include "servers/transactions.hpp"
@@ -287,6 +288,7 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"ROLE", role, always},
     {"INFO", information, always},
     {"DBSIZE", dbsize, reads},
+    {"SCAN", scanning::page, reads},
     {"SELECT", ok, always},
     {"MULTI", transactions::begin, always | while_busy},
     {"EXEC", transactions::run, always},
