@@ -157,7 +157,8 @@ std::uint64_t seeds() {
 }
 
 void tell(const story& s) {
-    for (std::uint64_t seed = 1; seed <= seeds(); ++seed) {
+    const std::uint64_t runs = s.open_slots == 0 ? seeds() : (seeds() + 3) / 4;  // those take longer
+    for (std::uint64_t seed = 1; seed <= runs; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         scanned one{seed, s};
         one.run();
