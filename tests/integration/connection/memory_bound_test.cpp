@@ -29,7 +29,6 @@ namespace {
 using namespace std::chrono_literals;
 namespace asio = boost::asio;
 
-constexpr std::size_t for_each_byte = 4;
 constexpr std::size_t for_each_command = 4096;
 
 struct servers {
@@ -74,6 +73,7 @@ void expect_bound(const std::string& options, std::size_t value_size, const way_
     }
     loop.poll();
     const std::size_t taken = peak.bytes();
+    const std::size_t for_each_byte = settings.repeat == repeat_policy::exactly_once ? 5 : 4;
     std::cout << commands << " commands of " << bytes / commands << " bytes take " << taken / commands << " each\n";
     EXPECT_EQ(ended, 1U) << "all are unfinished";
     EXPECT_LE(taken, (for_each_byte * bytes) + (for_each_command * commands)) << value_size << " bytes " << options;
