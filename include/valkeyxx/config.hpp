@@ -248,12 +248,13 @@ struct config {
     /// and `pauses`; less than 1 ms counts as 1 ms. It runs while the client holds its lock, so it must not call the
     /// client. If it throws, the pause is `max_retry_delay`.
     std::function<time_span(int retry)> pause_before = {};
-    /// The maximum number of unfinished commands in a client. `when_full` determines what happens to more.
+    /// The maximum number of unfinished commands in a client. Each takes up to 4 KiB in addition to the memory for its
+    /// bytes. `when_full` determines what happens to more.
     /// URL: max_in_flight
     std::size_t max_in_flight = 100'000;
-    /// The maximum size of all unfinished commands in a client, in bytes as sent. It limits the memory that is used
-    /// while a node does not respond. A single command may exceed it. A command that has timed out still counts while
-    /// bytes of it have to be sent. At least 1.
+    /// The maximum size of all unfinished commands in a client, in bytes as sent. With `max_in_flight`, it limits the
+    /// memory that is used while a node does not respond. A single command may exceed it. A command that has timed out
+    /// still counts while bytes of it have to be sent. At least 1.
     /// URL: max_bytes_in_flight
     std::size_t max_bytes_in_flight = 1'073'741'824;
     /// What happens to commands that exceed `max_in_flight`, `max_bytes_in_flight` or the limits for a shard.
