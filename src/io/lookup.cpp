@@ -112,7 +112,10 @@ office& the_office() {
 void office::ask(const std::string& host, std::shared_ptr<lookup> who) {
     const std::lock_guard lock{mutex_};
     auto& askers = asked_[host];
-    std::erase_if(askers, [](const auto& earlier) { return earlier->left(); });
+    if (askers.size() == askers.capacity()) {  // not each time: thousands of connections may ask together
+        std::erase_if(askers, [](const auto& earlier) { return earlier->left(); });
+        askers.reserve(2 * askers.size());
+    }
     if (turns_.needs_another(host, clock::now()) && std::ranges::find(waiting_, host) == waiting_.end())
         waiting_.push_back(host);
     askers.push_back(std::move(who));

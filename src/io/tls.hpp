@@ -34,7 +34,8 @@ struct tls_progress {
     /// new_connection: the server has failed on the offer of a session, and is offered none on the next connection.
     enum class next : std::uint8_t { done, readable, writable, new_connection, failed };
     next step = next::failed;
-    std::string problem = {};  ///< the reason, if it has failed
+    std::string problem = {};      ///< the reason, if it has failed
+    std::error_code failure = {};  ///< of the socket, if that is the reason
 };
 
 /// The TLS session of one connection. Not thread-safe. The destructor tells the peer that the session ends, if it can

@@ -43,20 +43,6 @@ std::optional<std::int64_t> number_in(std::optional<std::string_view> text) noex
     return is_valid ? std::optional{offset} : std::nullopt;
 }
 
-// In the reply to CLIENT LIST. Empty: the client is not listed. nullopt: the text is no list of clients.
-std::optional<std::string_view> line_of_client(std::string_view text, std::int64_t id) noexcept {
-    while (!text.empty()) {
-        const auto size = std::min(text.find_first_of("\r\n"), text.size());
-        const auto line = text.substr(0, size);
-        text.remove_prefix(std::min(size + 1, text.size()));
-        if (line.empty()) continue;
-        const auto listed = number_in(word(line, "id"));
-        if (!listed) return std::nullopt;
-        if (*listed == id) return line;
-    }
-    return std::string_view{};
-}
-
 std::optional<std::int64_t> offset_at(reply_view reply, std::size_t index) noexcept {
     const auto offset = index < reply.size() ? reply[index].as_integer().value_or(-1) : -1;
     return offset >= 0 ? std::optional{offset} : std::nullopt;
@@ -142,9 +128,28 @@ std::optional<role_facts> read_replication_info(reply_view reply) {
     return facts;
 }
 
-std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) {
-    if (!reply.is_string()) return std::nullopt;
-    const auto line = line_of_client(reply.text(), id);
+client_list::client_list(reply_view reply) {
+    if (!reply.is_string()) return;
+    for (std::string_view text = reply.text(); !text.empty();) {
+        const auto size = std::min(text.find_first_of("\r\n"), text.size());
+        const auto line = text.substr(0, size);
+        text.remove_prefix(std::min(size + 1, text.size()));
+        if (line.empty()) continue;
+        const auto id = number_in(word(line, "id"));
+        if (!id) return;
+        lines_.try_emplace(*id, line);
+    }
+    is_whole_ = true;
+}
+
+std::optional<std::string_view> client_list::line_of(std::int64_t id) const noexcept {
+    if (const auto found = lines_.find(id); found != lines_.end()) return found->second;
+    return is_whole_ ? std::optional{std::string_view{}} : std::nullopt;
+}
+
+std::optional<client_work> read_client_work(const client_list& list, std::int64_t id,
+                                            std::chrono::seconds connected_for) {
+    const auto line = list.line_of(id);
     if (!line) return std::nullopt;
     const std::string_view text = *line;
     if (text.empty()) return client_work{};
@@ -169,10 +174,10 @@ outlook outlook_of(const client_work& now, const std::optional<client_work>& bef
     return now.waits || now != before ? outlook::replies : outlook::unclear;
 }
 
-listing find_client(reply_view reply, std::string_view run_id, const client_identity& client) noexcept {
+listing find_client(const client_list& list, std::string_view run_id, const client_identity& client) noexcept {
     const bool knows_server = !run_id.empty() && !client.run_id.empty();
     if (knows_server && run_id != client.run_id) return listing::absent;
-    const auto line = reply.is_string() ? line_of_client(reply.text(), client.id) : std::nullopt;
+    const auto line = list.line_of(client.id);
     if (!line) return listing::doubtful;
     if (line->empty()) return listing::absent;
     const bool has_address = !client.address.empty() && word(*line, "addr") == client.address;

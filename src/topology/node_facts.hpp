@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -60,6 +61,18 @@ struct replica_offsets {
 /// nullopt: the node is no primary, or the reply lacks its offset.
 std::optional<replica_offsets> read_replica_offsets(reply_view reply);
 
+/// The reply to CLIENT LIST, divided into the lines of its clients. It refers to the text of the reply.
+class client_list {
+  public:
+    explicit client_list(reply_view reply);
+    /// Empty: the client is not listed. nullopt: the reply is no list of clients.
+    [[nodiscard]] std::optional<std::string_view> line_of(std::int64_t id) const noexcept;
+
+  private:
+    std::map<std::int64_t, std::string_view> lines_;
+    bool is_whole_ = false;  // each line is that of a client
+};
+
 /// What the server still has to do for a client, from CLIENT LIST ID.
 struct client_work {
     bool waits = false;       ///< blocked by a command (BLPOP) or by CLIENT PAUSE
@@ -70,7 +83,8 @@ struct client_work {
 
 /// Returns an empty client_work if the server does not know the client (any more), also if one that is connected for
 /// less time has its ID now. nullopt: the reply does not say. Source: https://valkey.io/commands/client-list
-std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, std::chrono::seconds connected_for);
+std::optional<client_work> read_client_work(const client_list& list, std::int64_t id,
+                                            std::chrono::seconds connected_for);
 
 /// What a client can expect of a connection on which commands have no reply.
 enum class outlook : std::uint8_t {
@@ -94,7 +108,7 @@ enum class listing : std::uint8_t {
 };
 /// From CLIENT LIST ID. The `age` in it proves nothing, since it follows the steps of the server's clock.
 /// @param run_id  of the server that has replied, as in client_identity
-listing find_client(reply_view reply, std::string_view run_id, const client_identity& client) noexcept;
+listing find_client(const client_list& list, std::string_view run_id, const client_identity& client) noexcept;
 
 /// From INFO SERVER.
 struct server_facts {

@@ -462,9 +462,22 @@ std::string connection::why_not_ready() const {
     return connector_.why_not_connected(limit);
 }
 
+// The node has not failed, and the requests stay. Each further attempt costs an idle connection, so they come to an
+// end.
+bool connection::dial_with_more_room(routing::shortage what) noexcept {
+    const auto self = shared_from_this();
+    const auto before = generation();
+    if (!context_.exclusive_listener().make_room(node_, what)) return false;
+    if (before != generation()) return true;
+    while (!mux_.empty()) mux_.match();
+    dial_again();
+    return true;
+}
+
 // Commands fail at once if the credentials are refused. So a refusal that has lain in the socket during a pause of the
 // process is checked by another attempt.
 void connection::refused(const error& why) {
+    if (dial_with_more_room(routing::shortage_in_refusal(why.text()))) return;
     const bool is_old = io::clock::now() - connector_.began() > 2 * context_.connect_timeout_of(node_);
     has_ignored_refusal_ = is_old && why.which() == errc::authentication_failed && !has_ignored_refusal_;
     if (!has_ignored_refusal_) return fail(why);

@@ -379,7 +379,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// What an exclusive connection is for. Only those for calls count towards config::max_exclusive_connections.
     enum class purpose : std::uint8_t { calls, probes, side_channel };
     /// Called before it connects.
-    void keep_for(purpose what) noexcept { purpose_ = what; }
+    void keep_for(purpose what, std::uint64_t number_in_pool) noexcept {
+        purpose_ = what;
+        number_in_pool_ = number_in_pool;
+    }
+    [[nodiscard]] std::uint64_t number_in_pool() const noexcept { return number_in_pool_; }
     [[nodiscard]] purpose kept_for() const noexcept { return purpose_; }
     [[nodiscard]] bool is_for_probes() const noexcept { return purpose_ == purpose::probes; }
     [[nodiscard]] bool is_in_side_channel() const noexcept { return purpose_ == purpose::side_channel; }
@@ -482,6 +486,9 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (std::exchange(last_plain_write_, command_id::raw) == command_id::spublish) [[unlikely]]
             context_.node_listener().publishes(*this);
     }
+    /// The attempt to connect has failed. True: an idle connection has given up its place, and another attempt has
+    /// begun.
+    [[nodiscard]] bool dial_with_more_room(routing::shortage what) noexcept;
     /// The server has refused the handshake.
     void refused(const error& why);
     /// Replicas of a cluster need READONLY, and so do single ones that would redirect reads: see
@@ -630,6 +637,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     replica_listener* asks_replicas_ = nullptr;
     io::time_point used_at_{};
     std::uint64_t after_given_up_write_ = 0;  // a position
+    std::uint64_t number_in_pool_ = 0;
     endpoint at_;
     routing::node_id node_;
     state state_ = state::idle;

@@ -9,6 +9,7 @@
 #include "client/connection/request.hpp"
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
+#include "routing/nodes/shortage.hpp"
 #include "topology/cluster_identity.hpp"
 
 namespace valkeyxx::clients {
@@ -145,6 +146,8 @@ class exclusive_events {
     virtual void connect_over(routing::node_id node) noexcept = 0;
     /// Whether requests wait for an exclusive connection to the node, and there is none whose end would notify them.
     [[nodiscard]] virtual bool has_stranded_requests(routing::node_id node) const noexcept = 0;
+    /// A connection of any kind to the node could not be made. True: an idle one was closed, which may help.
+    [[nodiscard]] virtual bool make_room(routing::node_id node, routing::shortage what) noexcept = 0;
 
   protected:
     ~exclusive_events() = default;

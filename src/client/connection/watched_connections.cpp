@@ -1,6 +1,5 @@
 #include "client/connection/watched_connections.hpp"
 
-#include <algorithm>
 #include <new>
 
 #include "client/connection/connection.hpp"
@@ -14,6 +13,7 @@ void watched_connections::end() noexcept {
         if (all_[i] != nullptr) all_[i]->leave_watch();
     }
     all_.clear();
+    free_.clear();
 }
 
 void watched_connections::read(std::span<const std::uint32_t> found) {
@@ -30,20 +30,25 @@ void watched_connections::read(std::span<const std::uint32_t> found) {
 }
 
 std::uint32_t watched_connections::add(connection& who, int socket) noexcept {
-    const auto free = std::find(all_.begin(), all_.end(), nullptr);
-    const auto place = static_cast<std::uint32_t>(free - all_.begin()) + 1;
     try {
-        if (free == all_.end()) all_.push_back(nullptr);
+        if (free_.empty()) {
+            all_.push_back(nullptr);
+            free_.reserve(all_.capacity());  // so that remove() need not allocate
+            free_.push_back(static_cast<std::uint32_t>(all_.size()));
+        }
     } catch (const std::bad_alloc&) {
         return 0;
     }
+    const std::uint32_t place = free_.back();
     if (!by_->add(socket, place)) return 0;
+    free_.pop_back();
     all_[place - 1] = &who;
     return place;
 }
 
 void watched_connections::remove(std::uint32_t place, int socket) noexcept {
     all_[place - 1] = nullptr;
+    free_.push_back(place);
     if (by_ != nullptr) by_->remove(socket);
 }
 

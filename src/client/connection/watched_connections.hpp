@@ -44,7 +44,8 @@ class watched_connections {
 
   private:
     io::socket_watch* by_ = nullptr;
-    std::vector<connection*> all_;  // by place, from 1; nullptr: free
+    std::vector<connection*> all_;     // by place, from 1; nullptr: free
+    std::vector<std::uint32_t> free_;  // places
     std::atomic<bool> loop_has_work_ = false;
 };
 

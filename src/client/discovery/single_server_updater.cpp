@@ -30,11 +30,11 @@ std::string server_of(const connection& c) {
 
 // Of the shared connection, or else of any other that is open.
 std::string server_at(engine& e, routing::node_id node) {
-    std::string server;
-    for (const auto& c : connections_to(e, node)) {
-        if (c->ready() && !c->reading() && (server.empty() || c->is_common())) server = server_of(*c);
-    }
-    return server;
+    if (e.open_connections(node) == 0) return {};
+    const connection* const open = first_connection_to(e, node, [](const connection& c) {
+        return c.ready() && !c.reading() && (c.is_common() || !server_of(c).empty());
+    });
+    return open != nullptr ? server_of(*open) : std::string{};
 }
 
 // EVAL script numkeys key ...
@@ -125,15 +125,22 @@ routing::successor single_server_updater::refused(connection& on, const routing:
 }
 
 // At an address of the URL, the question about a silent connection already shows where the URL leads.
-void single_server_updater::primary_down(routing::node_id node, io::time_point /*now*/) {
-    if (node != primary()) return;
+//
+// Each connection that begins, ends or stays silent leads here. So if there are many, they are searched only now and
+// then; a silent one comes again.
+void single_server_updater::primary_down(routing::node_id node, io::time_point now) {
+    constexpr std::uint32_t few_connections = 32;
+    constexpr std::chrono::milliseconds between_searches{100};
+    if (node != primary() || engine_.open_connections(node) == 0) return;
+    if (engine_.open_connections(node) > few_connections && now < next_silence_search_) return;
+    next_silence_search_ = now + between_searches;
     const bool is_learned = search_.is_learned(engine_.router().address_of(node));
-    for (const auto& c : connections_to(engine_, node)) {
-        if (!c->ready() || !c->suspected() || c->reading() || c->is_for_probes()) continue;
-        std::string server = server_of(*c);
-        if (!server.empty() && (is_learned || protocol::are_different_servers(server, newest_run_id_)))
-            return doubt({.what = sign::silence, .run_id = std::move(server)});
-    }
+    const connection* const silent = first_connection_to(engine_, node, [&](const connection& c) {
+        if (!c.ready() || !c.suspected() || c.reading() || c.is_for_probes()) return false;
+        const std::string server = server_of(c);
+        return !server.empty() && (is_learned || protocol::are_different_servers(server, newest_run_id_));
+    });
+    if (silent != nullptr) doubt({.what = sign::silence, .run_id = server_of(*silent)});
 }
 
 void single_server_updater::unreachable(routing::node_id node) {
@@ -153,6 +160,7 @@ void single_server_updater::disconnected(routing::node_id node) {
 
 void single_server_updater::connected(const connection& c) {
     if (c.node() != primary() || c.reading()) return;
+    if (server_of(c) != newest_run_id_) next_silence_search_ = {};
     newest_run_id_ = server_of(c);
     const connection* const shared = engine_.nodes().shared_connection(c.node());
     const bool has_moved =
@@ -231,9 +239,9 @@ void single_server_updater::begin_search() {
 void single_server_updater::ask(std::span<const search::address> all) {
     const auto is_unused = [this](routing::node_id node) {
         const auto is_for_it = [node](const question& q) { return q.query && q.query->node() == node; };
-        const auto is_open = [](const auto& c) { return c->ready() || c->connecting(); };
+        const auto is_open = [](const connection& c) { return c.ready() || c.connecting(); };
         return node != engine_.router().former_with_listeners() && std::ranges::none_of(questions_, is_for_it) &&
-               std::ranges::none_of(connections_to(engine_, node), is_open);
+               first_connection_to(engine_, node, is_open) == nullptr;
     };
     const auto now = io::clock::now();
     if (!all.empty()) engine_.timers().add(*this, now);  // for is_stuck()

@@ -179,13 +179,15 @@ void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_observer)) report().ended(r, why);
 }
 
-void engine::read_arrived() noexcept {
+void engine::read_arrived(io::time_point by, const request* only) noexcept {
+    if (all_read_at_ > by || (only != nullptr && read_arrived_reply(*this, *only))) return;
+    all_read_at_ = io::clock::now();
     read_arrived_replies(*this);
 }
 
 // A reply that has arrived while the process did not run is delivered, although its deadline has passed.
 [[gnu::noinline]] void engine::run_timers(io::time_point now) noexcept {
-    if (has_due(now - too_late)) read_arrived();
+    if (has_due(now - too_late)) read_arrived(now - too_late);
     timers().run(now);
 }
 

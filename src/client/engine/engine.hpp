@@ -182,8 +182,10 @@ class engine final : public connection_context {
     [[nodiscard, gnu::always_inline]] bool quiet() noexcept {
         return !dispatcher_.expects_answers() && !updater().busy() && order_.idle() && !authentication().has_pending();
     }
-    /// See read_arrived_replies().
-    void read_arrived() noexcept;
+    /// Reads the replies that had arrived by this time, unless that has been done: it takes a system call for each
+    /// connection that awaits one.
+    /// @param only  nullptr: those of all requests
+    void read_arrived(io::time_point by, const request* only = nullptr) noexcept;
     /// Runs the timers that are due.
     void run_timers(io::time_point now) noexcept;
     /// A timer or a thread that is later than this has not been running.
@@ -236,6 +238,7 @@ class engine final : public connection_context {
     call_clock times_;
     routing::retry_policy policy_;
     bool tracks_all_ = false;
+    io::time_point all_read_at_ = io::time_point::min();  // when read_arrived() last began to read
     bool has_become_cluster_ = false;
     std::int64_t uncounted_ = 0;
     request_limits limits_;

@@ -128,7 +128,9 @@ void confirmed_writes::activate(routing::node_id node) noexcept {
 }
 
 void confirmed_writes::wait_has_ended(const connection& on) noexcept {
-    if (on.is_in_side_channel()) activate(on.node());
+    if (on.is_in_side_channel()) return activate(on.node());
+    const auto own = waits_by_connection_.find(&on)->second;
+    if (std::exchange(own->awaits_replicas, false)) own_waits_.splice(own_waits_.end(), asking_waits_, own);
 }
 
 void confirmed_writes::send_ahead(bool of_all) noexcept {
@@ -162,15 +164,21 @@ void confirmed_writes::step() noexcept {
         awaiting_ += group->is_idle() ? 0 : 1;
         return true;
     });
-    for (std::size_t i = own_waits_.size(); i-- != 0;) {
-        if (can_ask(own_waits_[i])) own_waits_[i].wait->ask();
-        if (!is_over(own_waits_[i])) continue;
-        connection_lease lease{.on = own_waits_[i].wait->detach()};
-        const bool holds = own_waits_[i].holds;
-        own_waits_.erase(own_waits_.begin() + static_cast<std::ptrdiff_t>(i));
-        if (holds && !engine_.closed()) engine_.exclusive().give_back(lease);
+    for (auto next = own_waits_.begin(); next != own_waits_.end();) {
+        if (can_ask(*next)) next->wait->ask();
+        const auto own = next++;
+        if (is_over(*own)) {
+            connection_lease lease{.on = own->wait->detach()};
+            const bool holds = own->holds;
+            waits_by_connection_.erase(lease.on.get());
+            own_waits_.erase(own);
+            if (holds && !engine_.closed()) engine_.exclusive().give_back(lease);
+        } else if (own->wait->has_asked()) {
+            own->awaits_replicas = true;
+            asking_waits_.splice(asking_waits_.end(), own_waits_, own);
+        }
     }
-    is_active_ = !active_.empty() || awaiting_ != 0 || !own_waits_.empty();
+    is_active_ = !active_.empty() || awaiting_ != 0 || !waits_by_connection_.empty();
 }
 
 void confirmed_writes::topology_changed() noexcept {
@@ -182,6 +190,7 @@ void confirmed_writes::close(const error& why) noexcept {
     for (const auto& group : groups_) {
         if (group && !group->is_idle()) group->close(why);
     }
+    while (!asking_waits_.empty()) wait_has_ended(*asking_waits_.front().wait->on());
     for (const own_wait& own : own_waits_) own.wait->lost(why);
     step();
 }
@@ -190,16 +199,19 @@ void confirmed_writes::close(const error& why) noexcept {
 
 replica_wait& confirmed_writes::wait_on(connection& c) {
     if (c.is_in_side_channel()) return *replica_wait::of(c);
-    auto found = std::ranges::find_if(own_waits_, [&c](const own_wait& own) { return own.wait->on() == &c; });
-    if (found == own_waits_.end()) {
-        own_waits_.push_back({.wait = make_wait()});
-        found = own_waits_.end() - 1;
-        found->wait->attach(c.shared_from_this());
+    auto found = waits_by_connection_.find(&c);
+    if (found == waits_by_connection_.end()) {
+        std::list<own_wait> one;
+        one.push_back({.wait = make_wait()});
+        found = waits_by_connection_.emplace(&c, one.begin()).first;
+        one.front().wait->attach(c.shared_from_this());
+        own_waits_.splice(own_waits_.end(), one);
         is_active_ = true;
     }
-    found->holds = found->holds || !c.held();
+    own_wait& own = *found->second;
+    own.holds = own.holds || !c.held();
     c.hold(true);
-    return *found->wait;
+    return *own.wait;
 }
 
 void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
@@ -240,7 +252,9 @@ bool confirmed_writes::has_other_write(const replica_wait& asking, routing::orde
     const auto has_write = [&](const replica_wait& other) {
         return &other != &asking && other.on()->node() == on.node() && other.has_write_for(keys);
     };
-    if (std::ranges::any_of(own_waits_, [&](const own_wait& own) { return has_write(*own.wait); })) return true;
+    const auto has_own_write = [&](const own_wait& own) { return has_write(*own.wait); };
+    if (std::ranges::any_of(own_waits_, has_own_write) || std::ranges::any_of(asking_waits_, has_own_write))
+        return true;
     const commit_group* const group = group_of(on.node());
     return group != nullptr && std::ranges::any_of(group->links(), [&](const auto& link) {
                return (!on.is_in_side_channel() || link->replicas() > asking.replicas()) && has_write(*link);

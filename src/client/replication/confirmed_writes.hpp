@@ -8,7 +8,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <list>
 #include <memory>
+#include <unordered_map>
 #include <vector>
 
 #include "client/replication/commit_group.hpp"
@@ -65,7 +67,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     // For a connection that is not in a group.
     struct own_wait {
         std::unique_ptr<replica_wait> wait;
-        bool holds = false;  // no lease keeps the connection
+        bool holds = false;            // no lease keeps the connection
+        bool awaits_replicas = false;  // it is in `asking_waits_`
     };
 
     // Whether a command for the node would overtake one in its group that may have the same keys.
@@ -93,9 +96,11 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     // The groups that step() looks at; has room for all. Among a thousand, most only await their replicas.
     std::vector<commit_group*> active_;
     enum class activity : std::uint8_t { idle, active, awaits_replicas };
-    std::vector<activity> activity_;  // by node
-    std::size_t awaiting_ = 0;        // how many have the last one
-    std::vector<own_wait> own_waits_;
+    std::vector<activity> activity_;    // by node
+    std::size_t awaiting_ = 0;          // how many have the last one
+    std::list<own_wait> own_waits_;     // that step() looks at
+    std::list<own_wait> asking_waits_;  // the others: their WAIT has no reply yet
+    std::unordered_map<const connection*, std::list<own_wait>::iterator> waits_by_connection_;
     routing::slot_turns entered_;  // the turns of commands in the groups
     routing::later_writes written_;
     std::uint64_t turns_ = 0;

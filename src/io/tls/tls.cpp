@@ -147,7 +147,8 @@ tls_progress tls_layer::shake_hands() {
     }
     if (failure.category() == category()) return refusal(failure);
     return {.problem = failure == std::errc::connection_reset ? "closed by the server, which may not speak TLS"
-                                                              : failure.message()};
+                                                              : failure.message(),
+            .failure = failure};
 }
 
 // One of the two sides has ended the handshake with an error of TLS.

@@ -34,8 +34,9 @@ void read_facts(reply_view reply) {
         require(fuzz::contains(text, field) && !fuzz::contains(field, "\n"), "a field is a part of one line");
     }
     constexpr std::chrono::seconds age{10};
-    const auto work = topology::read_client_work(reply, 7, age);
-    const auto found = topology::find_client(reply, "run", {.id = 7, .run_id = "run"});
+    const topology::client_list list{reply};
+    const auto work = topology::read_client_work(list, 7, age);
+    const auto found = topology::find_client(list, "run", {.id = 7, .run_id = "run"});
     require(!work || *work == topology::client_work{} || found == topology::listing::present,
             "the work of another client does not count");
 }

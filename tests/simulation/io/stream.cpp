@@ -30,6 +30,9 @@ void stream::resolve(const endpoint& at, std::function<void(std::error_code, std
 void stream::connect(const address& to, std::function<void(std::error_code)> done) {
     if (auto before = std::exchange(link_, nullptr)) before->close_by_client();
     cancel_dialling();
+    if (!descriptor_) descriptor_ = simulation::machine::current().net().take_descriptor();
+    if (!descriptor_)
+        return loop_->post([done = std::move(done)] { done(std::make_error_code(std::errc::too_many_files_open)); });
     dialling_ = std::make_shared<simulation::dialling>();
     dialling_->into = &link_;
     dialling_->done = [d = dialling_.get(), loop = loop_, done = std::move(done)](std::error_code ec,
@@ -117,6 +120,7 @@ void stream::close() noexcept {
         loop_->post([ready = std::move(*pending)]() mutable { ready(boost::asio::error::operation_aborted); });
     }
     if (auto l = std::exchange(link_, nullptr)) l->close_by_client();
+    descriptor_.reset();
 }
 
 }  // namespace valkeyxx::io

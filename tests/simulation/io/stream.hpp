@@ -108,6 +108,7 @@ class stream {
     std::shared_ptr<resolving> resolving_;
     std::shared_ptr<simulation::dialling> dialling_;
     std::shared_ptr<simulation::link> link_;
+    std::shared_ptr<void> descriptor_;
 };
 
 }  // namespace valkeyxx::io

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <system_error>
 
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/tls.hpp>
@@ -22,6 +23,7 @@ struct tls_progress {
     enum class next : std::uint8_t { done, readable, writable, new_connection, failed };
     next step = next::failed;
     std::string problem{};
+    std::error_code failure{};
 };
 
 }  // namespace valkeyxx::io

@@ -1,6 +1,7 @@
 // The simulated network: who listens where, what names resolve to, and how long things take.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -76,6 +77,16 @@ class network {
     }
     static constexpr std::size_t packet_size = 1500;
 
+    /// For all sockets of the clients together, like `ulimit -n`.
+    std::size_t most_descriptors = SIZE_MAX;
+    [[nodiscard]] std::size_t descriptors() const noexcept {
+        return static_cast<std::size_t>(descriptor_.use_count()) - 1;
+    }
+    /// It is in use as long as the result exists. nullptr: there is none left.
+    [[nodiscard]] std::shared_ptr<void> take_descriptor() const noexcept {
+        return descriptors() < most_descriptors ? descriptor_ : nullptr;
+    }
+
     /// If set, it is told of each attempt to connect to a listener, whatever becomes of it.
     std::function<void(const listener&)> on_dial;
     /// If set, it is called for each connection that is made.
@@ -95,6 +106,7 @@ class network {
     std::uint64_t links_made_ = 0;
     time_point busy_until_{};
     fingerprint observed_;
+    std::shared_ptr<void> descriptor_ = std::make_shared<char>();
 };
 
 }  // namespace valkeyxx::simulation

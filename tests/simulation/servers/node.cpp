@@ -66,7 +66,7 @@ bool node::suffers(fault from) const {
 }
 
 void node::accepted(const std::shared_ptr<link>& from) {
-    if (suffers(fault::crowded)) {
+    if (suffers(fault::crowded) || open_clients() >= most_clients) {
         from->reply("-ERR max number of clients reached\r\n");
         from->close_by_server();
         return;

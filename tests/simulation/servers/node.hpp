@@ -179,7 +179,9 @@ class node final : public listener {
         node& on_;
     };
     std::array<int, fault_kinds> trouble{};  ///< in how many percent of all moments
-    std::set<std::string> forbidden;         ///< commands that its user may not run
+    std::size_t most_clients = SIZE_MAX;     ///< `maxclients`
+    [[nodiscard]] std::size_t open_clients() const noexcept { return links_.size(); }
+    std::set<std::string> forbidden;  ///< commands that its user may not run
 
     std::map<std::string, std::string, std::less<>> scripts;  ///< those that it knows, by digest
     std::chrono::milliseconds clock_ahead{};

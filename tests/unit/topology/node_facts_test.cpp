@@ -41,7 +41,7 @@ std::string entry(const std::string& change = "", const std::string& to = "") {
 
 std::optional<client_work> work(const std::string& wire, std::chrono::seconds connected_for = {}) {
     const value reply = reply_from(wire);
-    return read_client_work(reply, 7, connected_for);
+    return read_client_work(client_list{reply}, 7, connected_for);
 }
 
 TEST(node_facts, says_what_a_server_has_left_to_do_for_a_client) {
@@ -309,7 +309,7 @@ TEST(node_facts, the_zone_is_the_value_of_its_line) {
 }
 
 listing found(const std::string& list, std::string_view run_id, const client_identity& client) {
-    return find_client(reply_from(bulk(list)), run_id, client);
+    return find_client(client_list{reply_from(bulk(list))}, run_id, client);
 }
 
 TEST(find_client, goes_by_the_id_at_the_same_server_whatever_its_clock_says) {
@@ -333,7 +333,7 @@ TEST(find_client, needs_the_address_if_a_run_id_is_unknown) {
 
 TEST(find_client, concludes_nothing_from_a_reply_that_is_no_list) {
     EXPECT_EQ(found("not supported", "first", {7, "first"}), listing::doubtful);
-    EXPECT_EQ(find_client(reply_from(":0\r\n"), "first", {7, "first"}), listing::doubtful);
+    EXPECT_EQ(find_client(client_list{reply_from(":0\r\n")}, "first", {7, "first"}), listing::doubtful);
 }
 
 TEST(node_facts, eviction_matters_only_with_a_limit) {

@@ -53,6 +53,7 @@ class waiting_request final : public request, public waiter {
     void on_part(const endpoint& by, reply_view reply) noexcept override { receiver_.deliver_part(by, reply); }
     void on_part_error(const endpoint& by, error why) noexcept override { receiver_.fail_part(by, std::move(why)); }
     connection* awaited() noexcept override { return in_flight_on(); }
+    [[nodiscard]] const request* only_request() const noexcept override { return this; }
 
   private:
     void delivered() noexcept {

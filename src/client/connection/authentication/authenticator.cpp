@@ -116,9 +116,11 @@ void authenticator::open_inbox(const config& settings) {
 
 void authenticator::ask(connection& c) {
     if (!inbox_) open_inbox(context_.settings());
-    std::erase_if(asked_, [](const auto& known) { return known.expired(); });
-    const auto is_it = [&c](const auto& known) { return known.lock().get() == &c; };
-    if (std::none_of(asked_.begin(), asked_.end(), is_it)) asked_.push_back(c.weak_from_this());
+    if (asked_.size() >= next_sweep_) {
+        std::erase_if(asked_, [](const auto& known) { return known.first.expired(); });
+        next_sweep_ = 2 * asked_.size();
+    }
+    asked_.try_emplace(c.weak_from_this(), ++questions_);
     const auto to =
         std::make_shared<credential_answer>(std::make_shared<delivery>(inbox_, context_.weak_from_this(), c));
     inbox_->post([source = source_of(c.node())->core_, at = c.at(), to] {
@@ -135,7 +137,9 @@ void authenticator::ask(connection& c) {
 }
 
 void authenticator::ask_all() {
-    for (const auto& known : std::vector{asked_}) {  // a copy, since the calls change `asked_`
+    std::map<std::uint64_t, std::weak_ptr<connection>> in_order;  // a copy, since the calls change `asked_`
+    for (const auto& [known, number] : asked_) in_order.emplace(number, known);
+    for (const auto& [number, known] : in_order) {
         if (const auto c = known.lock()) c->authenticate_again();
     }
 }

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string_view>
-#include <vector>
 
 #include "client/connection/timer_queue.hpp"
 #include "routing/node_id.hpp"
@@ -51,7 +53,10 @@ class authenticator final : private timed {
 
     connection_context& context_;
     std::shared_ptr<loop_inbox> inbox_;  // created for the first request
-    std::vector<std::weak_ptr<connection>> asked_;
+    // With the number of their first question.
+    std::map<std::weak_ptr<connection>, std::uint64_t, std::owner_less<>> asked_;
+    std::uint64_t questions_ = 0;
+    std::size_t next_sweep_ = 0;  // the size of `asked_` at which it is searched for connections that are gone
     routing::backoff delays_{std::chrono::seconds{1}, std::chrono::seconds{30}};  // after failed attempts
     bool retrying_ = false;
 };

@@ -96,6 +96,9 @@ void connector::go_on(const finding& found) {
 }
 
 void connector::try_next_address(std::error_code last) {
+    const routing::shortage lack = routing::shortage_in(last);
+    if (owner_.dial_with_more_room(lack)) return;
+    if (lack != routing::shortage::none) return owner_.fail(routing::without_descriptor(last));
     const auto before = sequence_.trying();
     const auto* const address = sequence_.next(io::clock::now());
     if (address == nullptr) {
@@ -217,6 +220,7 @@ void connector::agree_on_tls() {
             connect_to(*sequence_.trying());
             break;
         case io::tls_progress::next::failed:
+            if (owner_.dial_with_more_room(routing::shortage_in_tls(progress.failure))) return;
             owner_.fail(error{errc::cannot_connect, "no TLS connection: " + progress.problem});
             break;
     }

@@ -13,6 +13,11 @@ connection_lease& call_leases::lease_for(routing::node_id node, bool reading) {
     return lease;
 }
 
+void call_leases::left_queue(routing::node_id node, bool reading) noexcept {
+    const auto found = leases_.find({node, reading});
+    if (found != leases_.end() && found->second.queued != 0) --found->second.queued;
+}
+
 void call_leases::decline(routing::node_id node) noexcept {
     for (const bool reading : {false, true}) {
         const auto found = leases_.find({node, reading});

@@ -21,6 +21,8 @@ class call_leases final {
     /// Gives back its connection if that is of no more use. The reference is valid as long as this object.
     /// @param reading  with READONLY, on which a replica would also answer reads that are meant for the primary
     [[nodiscard]] connection_lease& lease_for(routing::node_id node, bool reading);
+    /// One of its requests no longer waits in the pool for that connection.
+    void left_queue(routing::node_id node, bool reading) noexcept;
     /// The call uses the shared connection to the node after all, unless its own is ready.
     void decline(routing::node_id node) noexcept;
     /// Requires that no request is in progress.

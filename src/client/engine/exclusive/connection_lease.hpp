@@ -10,7 +10,7 @@ class connection;
 
 struct connection_lease {
     std::shared_ptr<connection> on;  ///< nullptr: the next request gets one
-    std::size_t queued = 0;          ///< at most so many requests wait for it in the pool
+    std::size_t queued = 0;          ///< so many requests of a call wait for it in the pool
     bool declined = false;           ///< the call uses the shared connection to this node instead
     bool asking = false;             ///< its first request has followed ASK; in a session, all do so
     bool watching = false;           ///< after WATCH, before EXEC

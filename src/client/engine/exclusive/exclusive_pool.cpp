@@ -7,6 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
+#include "client/engine/order/request_traits.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -41,8 +42,18 @@ exclusive_pool::node_pool& exclusive_pool::pool_of(routing::node_id node, bool r
     return pools_[node_connections::place_of(node, reading)];
 }
 
-std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(const connection& c) {
-    return std::find_if(members.begin(), members.end(), [&c](const member& s) { return s.on.get() == &c; });
+exclusive_pool::member* exclusive_pool::node_pool::find(const connection& c) noexcept {
+    const auto found = members.find(c.number_in_pool());
+    return found != members.end() ? &found->second : nullptr;
+}
+
+template <class Use>
+void exclusive_pool::node_pool::for_each(Use use) {
+    for (auto next = members.begin(); next != members.end();) {
+        const auto on = next->second.on;
+        use(*on);
+        next = members.upper_bound(on->number_in_pool());
+    }
 }
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
@@ -61,27 +72,25 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
     if (h.queue.empty()) drop_ended(h);
     // Both decisions use the same time. If the pause ended between them, nothing would serve the queued request.
     const auto now = io::clock::now();
-    if (auto on = h.queue.empty() ? take(h, r, node, reading, now) : nullptr) {
-        start(r, std::move(on), asking);
+    if (member* const taken = h.queue.empty() ? take(h, r, node, reading, now) : nullptr) {
+        start(r, h, *taken, asking);
     } else if (const auto& d = engine_.dialling_of(node); !d.under_way() && !d.may_dial(now, keeps_pause(r))) {
         engine_.recovery().unsent(r, error{d.why()});
     } else {
         enqueue(h, r, node, reading);
-        if (lease != nullptr) ++lease->queued;
+        if (lease != nullptr && r.session() == nullptr) ++lease->queued;
     }
 }
 
 // It waits neither for room nor behind other requests. A user's probe does not keep the pause after a failure either.
 void exclusive_pool::send_probe(request& r, routing::node_id node, bool reading) {
     node_pool& h = pool_of(node, reading);
-    const auto is_unused = [](const member& s) {
-        return s.on->is_for_probes() && (s.on->connecting() ? s.on->queued() == 0 : !s.taken);
-    };
-    if (const auto found = std::find_if(h.members.begin(), h.members.end(), is_unused); found != h.members.end()) {
-        found->taken = true;
-        start(r, found->on, false);
+    const auto is_unused = [](const member& s) { return s.on->connecting() ? s.on->queued() == 0 : !s.is_taken(); };
+    if (const auto found = std::ranges::find_if(h.probes, is_unused); found != h.probes.end()) {
+        found->take();
+        start(r, h, *found, false);
     } else if (const auto& d = engine_.dialling_of(node); r.is_from_user() || d.may_dial(io::clock::now(), false)) {
-        start(r, add_member(h, node, reading, connection::purpose::probes), false);
+        start(r, h, add_member(h, node, reading, connection::purpose::probes), false);
     } else {
         engine_.recovery().unsent(r, error{d.why()});
     }
@@ -93,7 +102,8 @@ bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool ask
     if (on.has_rested()) on.look_for_end();
     if (!r.session()->is_bound()) {
         if (on.node() != node || on.spent() || !on.ready()) return false;
-        start(r, lease.on, asking);
+        node_pool& h = pool_of(on);
+        start(r, h, *h.find(on), asking);
     } else if (on.ready()) {
         if (!r.session()->in_multi()) on.ask_if_unchecked(engine_.called_at());
         on.submit(r, lease.asking && !r.session()->in_multi());  // ASKING before MULTI lasts until EXEC
@@ -146,12 +156,10 @@ bool exclusive_pool::has_connection_for(const request& r, routing::node_id node,
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node, io::clock::now()));
 }
 
-bool exclusive_pool::can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept {
+bool exclusive_pool::can_lend_to_side_channel(const request& r, routing::node_id node) noexcept {
     if (engine_.dialling_of(node).may_dial(io::clock::now(), keeps_pause(r))) return true;
     const auto found = pools_.find(node_connections::place_of(node, false));
-    return found != pools_.end() && std::ranges::any_of(found->second.members, [](const member& s) {
-               return s.is_free_for(connection::purpose::side_channel);
-           });
+    return found != pools_.end() && found->second.free(connection::purpose::side_channel) != nullptr;
 }
 
 std::shared_ptr<connection> exclusive_pool::lend_to_side_channel(routing::node_id node) {
@@ -159,20 +167,21 @@ std::shared_ptr<connection> exclusive_pool::lend_to_side_channel(routing::node_i
     drop_ended(h, connection::purpose::side_channel);
     member* own = h.free(connection::purpose::side_channel);
     if (own == nullptr) {
-        add_member(h, node, false, connection::purpose::side_channel);
-        own = &h.members.back();
+        own = &add_member(h, node, false, connection::purpose::side_channel);
         own->reason = routing::lease_reason::confirmed;
     }
     own->on->ask_if_unchecked(engine_.called_at());
-    own->taken = true;
+    own->take();
+    h.ordered.push_back(*own);
     own->on->hold(true);
     return own->on;
 }
 
+// Only one that is just being closed is not ready.
 exclusive_pool::member* exclusive_pool::node_pool::free(connection::purpose what) noexcept {
-    const auto found =
-        std::find_if(members.begin(), members.end(), [what](const member& s) { return s.is_free_for(what); });
-    return found == members.end() ? nullptr : &*found;
+    member_set& all = free_for(what);
+    const auto found = std::ranges::find_if(all, [](const member& s) { return s.on->ready(); });
+    return found == all.end() ? nullptr : &*found;
 }
 
 bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const {
@@ -180,35 +189,43 @@ bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::nod
            engine_.dialling_of(node).may_dial(now, keeps_pause(r));
 }
 
-std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request& r, routing::node_id node, bool reading,
-                                                 io::time_point now) {
+exclusive_pool::member* exclusive_pool::take(node_pool& from, const request& r, routing::node_id node, bool reading,
+                                             io::time_point now) {
     if (member* const free = from.free()) {
-        free->taken = true;
-        return free->on;
+        free->take();
+        return free;
     }
-    return may_grow(from, r, node, now) ? add_member(from, node, reading, connection::purpose::calls) : nullptr;
+    return may_grow(from, r, node, now) ? &add_member(from, node, reading, connection::purpose::calls) : nullptr;
 }
 
-std::shared_ptr<connection> exclusive_pool::add_member(node_pool& to, routing::node_id node, bool reading,
-                                                       connection::purpose what) {
-    to.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
-    const auto& on = to.members.back().on;
-    on->keep_for(what);
+exclusive_pool::member& exclusive_pool::add_member(node_pool& to, routing::node_id node, bool reading,
+                                                   connection::purpose what) {
+    auto on = engine_.nodes().new_exclusive(node, reading);
+    on->keep_for(what, ++members_made_);
+    member& made = to.members.try_emplace(to.members.end(), members_made_)->second;
+    made.on = std::move(on);
+    new_.push_back(made);
+    if (what == connection::purpose::probes) to.probes.push_back(made);
     if (what != connection::purpose::calls) ++to.uncounted;
-    if (node == held_ && !reading && !on->is_for_probes()) on->park();
-    return on;
+    if (node == held_ && !reading && !made.on->is_for_probes()) made.on->park();
+    return made;
 }
 
-void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
+void exclusive_pool::start(request& r, node_pool& h, member& s, bool asking) {
+    const auto on = s.on;  // The member may end here.
     connection& c = *on;
-    pool_of(c).find(c)->reason = r.lease_reason();
+    s.reason = r.lease_reason();
+    const bool may_have_order = r.leases() != nullptr || ordered_by(engine_, r) != routing::no_slot;
+    if (may_have_order && !s.in_ordered.is_linked()) h.ordered.push_back(s);
+    const bool has_missed_check =
+        std::exchange(s.losses, h.losses) != h.losses && !c.is_for_probes() && c.has_written_all() && c.unused();
     try {
         if (connection_lease* const lease = lease_of(r, c.node(), c.reading())) {
             lease->on = on;
             lease->asking = asking;
             c.hold(true);
         }
-        if (r.route.attempt.is_suspect()) c.ask_first();
+        if (r.route.attempt.is_suspect() || has_missed_check) c.ask_first();
         c.ask_if_unchecked(io::clock::now());
         c.submit(r, asking);
     } catch (const std::bad_alloc&) {
@@ -220,6 +237,8 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
 void exclusive_pool::remove(request& r) noexcept {
     auto& queue = pools_.find(static_cast<std::size_t>(r.position))->second.queue;
     queue.erase(queue.iterator_to(r));
+    if (r.session() == nullptr && r.leases() != nullptr)
+        r.leases()->left_queue(r.order.waits_for, r.position == node_connections::place_of(r.order.waits_for, true));
     r.move_to(request::place::nowhere);
 }
 
@@ -257,17 +276,14 @@ void exclusive_pool::hold(routing::node_id node) noexcept {
     held_ = node;
     const auto found = pools_.find(node_connections::place_of(node, false));
     if (found == pools_.end()) return;
-    for (const member& s : found->second.members) {
+    for (const auto& [number, s] : found->second.members) {
         if (!s.on->is_for_probes()) s.on->park();
     }
 }
 
 void exclusive_pool::release() {
     const auto found = pools_.find(node_connections::place_of(std::exchange(held_, routing::no_node), false));
-    if (found == pools_.end()) return;
-    const auto& members = found->second.members;
-    // NOLINTNEXTLINE(modernize-loop-convert): a connection that is free may start others
-    for (std::size_t i = 0; i < members.size(); ++i) members[i].on->unpark();
+    if (found != pools_.end()) found->second.for_each([](connection& c) { c.unpark(); });
 }
 
 void exclusive_pool::route_queued_again(routing::node_id primary) noexcept {
@@ -292,9 +308,13 @@ void exclusive_pool::idle(connection& c) noexcept {
     if (c.held() || c.has_had_last_reply()) return;
     c.catch_up();
     node_pool& h = pool_of(c);
-    const auto found = h.find(c);
-    if (found == h.members.end()) return;
-    if (std::exchange(found->taken, false)) {
+    member* const found = h.find(c);
+    if (found == nullptr) return;
+    found->losses = h.losses;
+    if (found->is_taken()) {
+        found->in_ordered.unlink();
+        h.free_for(c.kept_for()).insert(*found);
+        (c.is_for_probes() ? idle_probes_ : idle_).push_back(*found);
         found->idle_since = io::clock::now();
         const auto until = end_of(*found);
         if ((!scheduled() || until < due()) && !engine_.closed()) engine_.timers().add(*this, until);
@@ -319,41 +339,65 @@ void exclusive_pool::close_idle(routing::node_id node) {
     }
 }
 
+// A server may close thousands of connections one after the other. All others are not asked for each of them.
 void exclusive_pool::check_idle(routing::node_id node, bool reading) {
-    std::vector<std::shared_ptr<connection>> idle;
-    for (const member& s : pool_of(node, reading).members) {
-        if (s.is_free_for(connection::purpose::calls)) idle.push_back(s.on);
-    }
-    for (const auto& c : idle) {
-        if (c->has_written_all() && c->unused()) c->ask_first();
+    node_pool& h = pool_of(node, reading);
+    ++h.losses;
+    const auto now = io::clock::now();
+    if (now < h.next_check) return;
+    h.next_check = now + engine_.settings().suspect_after;
+    for (const member& s : h.free_for(connection::purpose::calls)) {
+        if (s.on->has_written_all() && s.on->unused()) s.on->ask_first();
     }
 }
 
-void exclusive_pool::on_due(io::time_point now) {
-    std::vector<std::shared_ptr<connection>> old;
-    auto next = io::time_point::max();
-    for (const auto& [place, h] : pools_) {
-        for (const member& s : h.members) {
-            if (s.taken) continue;
-            const auto until = end_of(s);
-            if (until <= now) {
-                old.push_back(s.on);
-            } else {
-                next = std::min(next, until);
-            }
+exclusive_pool::member* exclusive_pool::least_needed(routing::node_id node, routing::shortage what) noexcept {
+    if (routing::is_relieved_at_any_node(what)) {
+        idle_list& all = idle_.empty() ? idle_probes_ : idle_;
+        return all.empty() ? nullptr : &all.front();
+    }
+    for (const bool reading : {true, false}) {
+        const auto found = pools_.find(node_connections::place_of(node, reading));
+        if (found == pools_.end()) continue;
+        for (member_set& free : found->second.free_by_purpose) {
+            if (!free.empty()) return &*free.rbegin();  // Calls take the first.
         }
     }
+    return nullptr;
+}
+
+bool exclusive_pool::make_room(routing::node_id node, routing::shortage what) noexcept {
+    member* const spare = what != routing::shortage::none ? least_needed(node, what) : nullptr;
+    if (spare == nullptr) return false;
+    close_member(*spare, "the connection was idle, and another one needed its place");
+    return true;
+}
+
+// If a thread reads the connection, it ends later.
+void exclusive_pool::close_member(member& idle, const char* why) noexcept {
+    idle.take();
+    idle.on->fail(base::brief_error(errc::client_closed, why));
+}
+
+void exclusive_pool::on_due(io::time_point now) {
+    for (idle_list* const all : {&idle_, &idle_probes_}) {
+        while (!all->empty() && end_of(all->front()) <= now)
+            close_member(all->front(), "the connection was idle for long");
+    }
+    auto next = io::time_point::max();
+    for (const idle_list* const all : {&idle_, &idle_probes_}) {
+        if (!all->empty()) next = std::min(next, end_of(all->front()));
+    }
     if (next != io::time_point::max()) engine_.timers().add(*this, next);
-    for (const auto& c : old) c->fail(base::brief_error(errc::client_closed, "the connection was idle for long"));
 }
 
 void exclusive_pool::lost(connection& c) noexcept {
     node_pool& h = pool_of(c);
-    const auto found = h.find(c);
-    if (found == h.members.end()) return;
+    member* const found = h.find(c);
+    if (found == nullptr) return;
     if (c.kept_for() != connection::purpose::calls) --h.uncounted;
     engine_.turns().retire(std::exchange(found->on, nullptr));
-    h.members.erase(found);
+    h.members.erase(c.number_in_pool());
     if (!engine_.closed()) serve_queue(h, c.node(), c.reading());
 }
 
@@ -361,12 +405,12 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
     for (bool served = true; served && !h.queue.empty();) {
         request& next = h.queue.front();
         engine_.proceed(next, [&] {
-            auto on = take(h, next, node, reading, io::clock::now());
-            served = on != nullptr;
+            member* const taken = take(h, next, node, reading, io::clock::now());
+            served = taken != nullptr;
             if (!served) return;
             remove(next);
             call_leases* const whose = next.session() == nullptr ? next.leases() : nullptr;
-            start(next, std::move(on), next.route.asking);
+            start(next, h, *taken, next.route.asking);
             if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node, reading));
         });
     }
@@ -377,7 +421,7 @@ void exclusive_pool::serve_lease(node_pool& h, const call_leases* whose, connect
     if (!lease.on) return;
     boost::intrusive::list<request> own;
     const std::size_t most = std::exchange(lease.queued, 0);
-    for (auto each = h.queue.begin(); each != h.queue.end() && own.size() + 1 < most;) {
+    for (auto each = h.queue.begin(); each != h.queue.end() && own.size() < most;) {
         const auto here = each++;
         if (here->leases() == whose) own.splice(own.end(), h.queue, here);
     }
@@ -407,7 +451,8 @@ void exclusive_pool::connect_over(routing::node_id node) noexcept {
         if (found == pools_.end() || found->second.queue.empty()) continue;
         const auto& d = engine_.dialling_of(node);
         if (d.failing() && d.too_early(io::clock::now())) {
-            send_back(found->second, error{d.why()});
+            // While another attempt is under way, they would only return to the queue. Its end leads here again.
+            if (!d.under_way()) send_back(found->second, error{d.why()});
         } else {
             serve_queue(found->second, node, reading);
         }
@@ -426,9 +471,7 @@ void exclusive_pool::send_back(node_pool& h, const error& why) {
 // Requests that wait for a connection follow their slots to other nodes.
 void exclusive_pool::send_back_moved() {
     const error why{errc::client_closed, "another node serves the slot now"};
-    std::vector<std::shared_ptr<connection>> all;
-    collect(all);
-    for (const auto& c : all) {
+    for (const auto& c : connecting()) {
         if (c->connecting() && c->has_queued_for_other_node()) c->give_back(why);
     }
     const auto has_moved = [this](const request& r) {
@@ -439,10 +482,12 @@ void exclusive_pool::send_back_moved() {
         if (!h.queue.empty()) with_queue.push_back(&h);
     }
     for (node_pool* const h : with_queue) {
-        // From the front each time: the end of one request may end others.
-        for (auto found = std::find_if(h->queue.begin(), h->queue.end(), has_moved); found != h->queue.end();
-             found = std::find_if(h->queue.begin(), h->queue.end(), has_moved)) {
-            request& r = *found;
+        // They go to the front first, since the end of one request may end others anywhere in the queue.
+        boost::intrusive::list<request> moved;
+        h->queue.remove_and_dispose_if(has_moved, [&moved](request* r) { moved.push_back(*r); });
+        h->queue.splice(h->queue.begin(), moved);
+        while (!h->queue.empty() && has_moved(h->queue.front())) {
+            request& r = h->queue.front();
             remove(r);
             engine_.recovery().unsent(r, why);
         }
@@ -454,7 +499,7 @@ void exclusive_pool::close_unneeded() {
     // First the queues: otherwise the end of a connection would open another one for them.
     std::vector<node_pool*> left;
     for (auto& [place, h] : pools_) {
-        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on))
+        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.begin()->second.on))
             left.push_back(&h);
     }
     for (node_pool* const h : left) send_back(*h, why);
@@ -462,10 +507,10 @@ void exclusive_pool::close_unneeded() {
 
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
-        for (const member& s : h.members) {
+        for (const auto& [number, s] : h.members) {
             const bool may_stay = !engine_.uses_sentinel() && s.on->held() && !routing::terms_of(s.reason).like_shared;
             const bool replaced = !s.on->reading() && !may_stay && !may_await_replies(engine_, *s.on);
-            if (((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
+            if (((!s.is_taken() || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
                 unneeded.push_back(s.on);
         }
     }
@@ -475,22 +520,32 @@ void exclusive_pool::close_unneeded() {
     }
 }
 
-void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) const {
-    for (const auto& [place, h] : pools_) {
-        for (const member& s : h.members) into.push_back(s.on);
-    }
-}
-
-// `use` may close the connection, which removes it from `members`. A closed client adds none.
-template <class Use>
-void exclusive_pool::for_each_closing(Use use) {
-    for (auto& [place, h] : pools_) {
-        for (auto left = h.members.size(); left-- != 0;) {
-            if (left >= h.members.size()) continue;
-            const auto on = h.members[left].on;
-            use(*on);
+const connection* exclusive_pool::find(routing::node_id node,
+                                       const std::function<bool(const connection&)>& fits) const {
+    for (const bool reading : {false, true}) {
+        const auto found = pools_.find(node_connections::place_of(node, reading));
+        if (found == pools_.end()) continue;
+        for (const auto& [number, s] : found->second.members) {
+            if (fits(*s.on)) return s.on.get();
         }
     }
+    return nullptr;
+}
+
+std::vector<std::shared_ptr<connection>> exclusive_pool::for_probes(routing::node_id node) {
+    std::vector<std::shared_ptr<connection>> all;
+    for (const bool reading : {false, true}) {
+        for (const member& s : pool_of(node, reading).probes) all.push_back(s.on);
+    }
+    return all;
+}
+
+// One that has been ready never connects again.
+std::vector<std::shared_ptr<connection>> exclusive_pool::connecting() {
+    new_.remove_if([](const member& s) { return s.on->ready(); });
+    std::vector<std::shared_ptr<connection>> all;
+    for (const member& s : new_) all.push_back(s.on);
+    return all;
 }
 
 void exclusive_pool::close(const error& why) {
@@ -502,24 +557,27 @@ void exclusive_pool::close(const error& why) {
             engine_.fail(r, why, executed::no);
         }
     }
-    for_each_closing([&why](connection& c) {
-        if (!c.ending().begin(why)) c.fail(why);
-    });
+    for (auto& [place, h] : pools_) {
+        h.for_each([&why](connection& c) {
+            if (!c.ending().begin(why)) c.fail(why);
+        });
+    }
 }
 
 bool exclusive_pool::has_ending_pops() const noexcept {
     return std::ranges::any_of(pools_, [](const auto& of_node) {
-        return std::ranges::any_of(of_node.second.members, [](const member& s) { return s.on->ending().has_begun(); });
+        return std::ranges::any_of(of_node.second.members,
+                                   [](const auto& s) { return s.second.on->ending().has_begun(); });
     });
 }
 
 void exclusive_pool::look_at_pops() noexcept {
-    for_each_closing([](connection& c) { c.ending().look(io::clock::now()); });
+    for (auto& [place, h] : pools_) h.for_each([](connection& c) { c.ending().look(io::clock::now()); });
 }
 
 void exclusive_pool::abandon_pops() noexcept {
     look_at_pops();
-    for_each_closing([](connection& c) { c.ending().finish(); });
+    for (auto& [place, h] : pools_) h.for_each([](connection& c) { c.ending().finish(); });
 }
 
 }  // namespace valkeyxx::clients

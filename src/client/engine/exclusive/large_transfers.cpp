@@ -89,9 +89,7 @@ bool large_transfers::is_passed_by(const request& r, const routing::step& s) {
 
 // The connections go on connecting, and serve the next transfer.
 void large_transfers::on_due(io::time_point now) {
-    std::vector<std::shared_ptr<connection>> all;
-    engine_.exclusive().collect(all);
-    for (const auto& c : all) {
+    for (const auto& c : engine_.exclusive().connecting()) {
         if (!c->connecting() || !c->has_queued_detour()) continue;
         if (lasts(c->node(), c->reading())) {
             engine_.timers().add(*this, now + between_looks_at_transfers);

@@ -1,5 +1,6 @@
 #include "client/engine/nodes/all_connections.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -9,13 +10,19 @@
 #include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
+namespace {
+
+constexpr int reads_to_empty_socket = 1024;
+
+}  // namespace
 
 std::vector<std::shared_ptr<connection>> all_connections(engine& e) {
     std::vector<std::shared_ptr<connection>> all;
     for (const auto& c : e.nodes().all()) {
         if (c) all.push_back(c);
     }
-    e.exclusive().collect(all);
+    e.exclusive().look_at([&all](connection& c) { all.push_back(c.shared_from_this()); },
+                          [](routing::node_id /*node*/, std::size_t /*queued*/) {});
     std::vector<connection*> links;
     if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
     for (connection* const c : links) all.push_back(c->shared_from_this());
@@ -26,6 +33,19 @@ std::vector<std::shared_ptr<connection>> connections_to(engine& e, routing::node
     auto all = all_connections(e);
     std::erase_if(all, [node](const auto& c) { return c->node() != node; });
     return all;
+}
+
+const connection* first_connection_to(engine& e, routing::node_id node,
+                                      const std::function<bool(const connection&)>& fits) {
+    for (const bool reading : {false, true}) {
+        const connection* const shared = e.nodes().shared_connection(node, reading);
+        if (shared != nullptr && fits(*shared)) return shared;
+    }
+    if (const connection* const exclusive = e.exclusive().find(node, fits)) return exclusive;
+    std::vector<connection*> links;
+    if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
+    const auto found = std::ranges::find_if(links, [&](const connection* c) { return c->node() == node && fits(*c); });
+    return found != links.end() ? *found : nullptr;
 }
 
 std::vector<node_stats> statistics_by_node(engine& e) {
@@ -84,7 +104,6 @@ std::vector<node_stats> statistics_by_node(engine& e) {
 }
 
 void read_arrived_replies(engine& e) noexcept try {
-    constexpr int most_reads = 1024;  // enough to empty any socket
     if (e.closed()) return;
     std::vector<std::shared_ptr<connection>> waiting;
     const auto add = [&waiting](connection& c) {
@@ -94,9 +113,22 @@ void read_arrived_replies(engine& e) noexcept try {
         if (c) add(*c);
     }
     e.exclusive().look_at(add, [](routing::node_id /*node*/, std::size_t /*queued*/) {});
-    for (const auto& c : waiting) c->look(most_reads);
+    for (const auto& c : waiting) c->look(reads_to_empty_socket);
 } catch (const std::bad_alloc&) {
     // The calls time out.
+}
+
+// A confirmed write may depend on the WAIT of another connection, and a request that is held on any reply.
+bool read_arrived_reply(engine& e, const request& r) noexcept try {
+    if (e.closed() || e.exclusive().has_queued(r)) return true;
+    using enum request::place;
+    const bool has_connection = r.where() == plain || r.where() == queued || r.where() == in_flight;
+    if (!has_connection || r.is_confirmed()) return false;
+    const auto on = r.wire.on->shared_from_this();
+    if (on->ready() && on->awaits_reply()) on->look(reads_to_empty_socket);
+    return true;
+} catch (const std::bad_alloc&) {
+    return true;  // The call times out.
 }
 
 void leave_server(engine& e, routing::node_id node, const error& why,

@@ -37,7 +37,7 @@ void node_connections::for_each_request(routing::node_id node, const std::functi
         if (const replica_listener* const waits = c.replicas_asked_by()) waits->for_each_write(use);
     };
     if (connection* const shared = shared_connection(node)) look_at(*shared);
-    engine_.exclusive().look_at(node, look_at, use);
+    engine_.exclusive().look_at_ordered(node, look_at, use);
     if (const side_channel* const side = side_channel_to(node)) side->for_each_queued(use);
 }
 

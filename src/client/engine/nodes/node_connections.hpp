@@ -58,7 +58,7 @@ class node_connections {
         return channel != nullptr && !channel->is_idle() ? channel : nullptr;
     }
     /// Calls `use` with each request of a user that is on its way to the node as a primary, or waits for its replicas.
-    /// Tracks them first.
+    /// Tracks them first. May leave out requests that keep no order with others.
     void for_each_request(routing::node_id node, const std::function<void(request&)>& use);
 
     /// Whether the connection to the node is ready.

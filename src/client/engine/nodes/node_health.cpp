@@ -6,7 +6,6 @@
 #include "base/brief_error.hpp"
 #include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/nodes/all_connections.hpp"
 #include "routing/reads/reader_ranking.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -241,8 +240,11 @@ void node_health::found_dead(const connection& c) {
     engine_.exclusive().close_idle(c.node());
     const error why = base::brief_error(errc::client_closed, "another connection to the node was dead");
     // The next connections may reach another server, and this one could not answer questions about them.
-    if (engine_.layout() == detail::layout::one_server)
-        leave_server(engine_, c.node(), why, [](const connection& any) { return any.is_for_probes() && any.unused(); });
+    if (engine_.layout() == detail::layout::one_server) {
+        for (const auto& probe : engine_.exclusive().for_probes(c.node())) {
+            if (!engine_.closed() && probe->ready() && probe->unused()) probe->leave_server(why);
+        }
+    }
     // The shared connection may work, and the cache depends on it. So it only gets a PING.
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
     if (shared != nullptr && shared != &c && shared->ready() && shared->unused() && c.is_silent_like(*shared))

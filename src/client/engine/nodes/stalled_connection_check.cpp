@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <list>
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 #include "client/connection/connection_mark.hpp"
@@ -26,11 +28,15 @@ class stalled_connection_check::question final : private timed {
           query_{e, about.node(), {}, [this](const auto& reply) { told(reply); }, about.reading()} {}
 
     void add(connection& c) {
-        forget_recovered();
-        if (!c.suspected()) return;
-        const bool is_known =
-            std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.is(c); });
-        if (!is_known) subjects_.push_back({.on = connection_mark{c}, .oldest = c.oldest(), .since = io::clock::now()});
+        while (!subjects_.empty() && !subjects_.front().still_silent()) forget(subjects_.begin());
+        if (const auto known = places_.find(&c); known != places_.end() && !known->second->still_silent())
+            forget(known->second);
+        if (subjects_.empty() && !scheduled() && !is_reviewing_) primary_.answered();
+        if (!c.suspected() || places_.contains(&c)) return;
+        std::list<subject> one;
+        one.push_back({.key = &c, .on = connection_mark{c}, .oldest = c.oldest(), .since = io::clock::now()});
+        places_.emplace(&c, one.begin());
+        subjects_.splice(subjects_.end(), one);
     }
 
     [[nodiscard]] bool finds_dead(const connection& c, io::time_point now) {
@@ -42,20 +48,20 @@ class stalled_connection_check::question final : private timed {
     }
 
     [[nodiscard]] bool finds_overdue(connection& c, io::time_point now) {
-        std::erase_if(redirects_, [](const awaited_redirect& r) { return !r.is_missing(); });
-        auto known = std::ranges::find_if(redirects_, [&c](const awaited_redirect& r) { return r.on.is(c); });
-        if (known == redirects_.end()) {
+        awaited_redirect& known = redirects_[&c];
+        if (!known.is_missing()) {
             const io::time_point until = now + routing::former_primary::time_to_answer(c.round_trip());
-            known = redirects_.insert(known, {.on = connection_mark{c}, .oldest = c.oldest(), .until = until});
+            known = {.on = connection_mark{c}, .oldest = c.oldest(), .until = until};
         }
-        if (now >= known->until) return true;
-        review_by(known->until);
+        if (now >= known.until) return true;
+        review_by(known.until);
         return false;
     }
 
     void ask(io::time_point now, io::clock::duration pause) {
         if (query_.under_way() || now - asked_at_ < pause) return;
         primary_.asked(now);
+        forget_recovered();
         std::vector<std::int64_t> clients;
         for (subject& s : subjects_) {
             const auto c = s.on.open();
@@ -87,6 +93,7 @@ class stalled_connection_check::question final : private timed {
     static constexpr std::chrono::seconds refusal_lasts{60};
 
     struct subject {
+        const connection* key = nullptr;  // in `places_`; it may have been destroyed
         connection_mark on;
         std::uint64_t oldest = 0;
         io::time_point since{};
@@ -114,20 +121,27 @@ class stalled_connection_check::question final : private timed {
 
     // A handshake in RESP2 does not tell it. One question then asks for it, and until its answer it is unknown.
     [[nodiscard]] protocol::server_version version_of(const connection& c) {
-        const auto found = std::ranges::find_if(subjects_, [&c](const subject& s) { return s.on.is(c); });
-        if (settings_.protocol != 2 || found == subjects_.end()) return c.server();
-        if (found->server) return *found->server;
+        const auto found = places_.find(&c);
+        if (settings_.protocol != 2 || found == places_.end() || !found->second->on.is(c)) return c.server();
+        auto& server = found->second->server;
+        if (server) return *server;
         wants_version_ = true;
-        return found->server.emplace();
+        return server.emplace();
     }
 
     void review_by(io::time_point latest) {
         if (!scheduled() || latest < due()) engine_.timers().add(*this, latest);
     }
 
+    void forget(std::list<subject>::iterator s) noexcept {
+        places_.erase(s->key);
+        subjects_.erase(s);
+    }
+
     void forget_recovered() noexcept {
-        std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
-        if (subjects_.empty() && !scheduled() && !is_reviewing_) primary_.answered();
+        for (auto next = subjects_.begin(); next != subjects_.end();) {
+            if (const auto s = next++; !s->still_silent()) forget(s);
+        }
     }
 
     // While the process did not run, a question could make no progress.
@@ -138,6 +152,7 @@ class stalled_connection_check::question final : private timed {
         engine_.nodes().close_unneeded();
         engine_.exclusive().close_unneeded();
         is_reviewing_ = false;
+        std::erase_if(redirects_, [](const auto& each) { return !each.second.is_missing(); });
     }
 
     void told(const result<reply_view>& reply) {
@@ -147,19 +162,20 @@ class stalled_connection_check::question final : private timed {
         if (is_answered_) primary_.answered();
         const bool is_busy = outcome == routing::query_outcome::busy;
         if (routing::is_declined(outcome) && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
+        const auto list = reply ? std::optional{topology::client_list{*reply}} : std::nullopt;
         for (subject& s : subjects_) {
             if (asks_for_version_ && reply) s.server.emplace(resp::field(*reply, "version").text());
             if (!s.connected_for || !s.still_silent()) continue;
             const auto c = s.on.open();
             c->answered(!is_answered_ ? answer::none
                         : is_busy     ? answer::works
-                        : reply       ? read(*reply, *c, s)
+                        : list        ? read(*list, *c, s)
                                       : answer::does_not_tell);
         }
     }
 
     // The oldest command was sent before the question. It has reached the node by now, or never will.
-    [[nodiscard]] answer read(reply_view reply, connection& c, subject& s) const {
+    [[nodiscard]] answer read(const topology::client_list& list, connection& c, subject& s) const {
         const std::int64_t client = c.client_id();
         if (!asks_for_list_ || client == 0) return answer::does_not_tell;
         const topology::client_identity own{client, c.greeting().sure_run_id(), c.own_address()};
@@ -173,9 +189,9 @@ class stalled_connection_check::question final : private timed {
             engine_.updater().primary_down(c.node(), io::clock::now());
             return answer::does_not_tell;
         }
-        const bool is_own = topology::find_client(reply, answered_by, own) == topology::listing::present;
+        const bool is_own = topology::find_client(list, answered_by, own) == topology::listing::present;
         const auto least_age = is_own ? std::chrono::seconds{} : *s.connected_for;
-        const auto before = std::exchange(s.work, topology::read_client_work(reply, client, least_age));
+        const auto before = std::exchange(s.work, topology::read_client_work(list, client, least_age));
         switch (s.work ? topology::outlook_of(*s.work, before) : topology::outlook::unclear) {
             case topology::outlook::replies:
                 return answer::works;
@@ -191,8 +207,9 @@ class stalled_connection_check::question final : private timed {
     const config& settings_;
     routing::former_primary primary_;
     internal_query query_;
-    std::vector<subject> subjects_;
-    std::vector<awaited_redirect> redirects_;
+    std::list<subject> subjects_;  // Some may have recovered since the last question.
+    std::unordered_map<const connection*, std::list<subject>::iterator> places_;
+    std::unordered_map<const connection*, awaited_redirect> redirects_;
     io::time_point asked_at_{};
     io::time_point refused_until_{};
     bool asks_for_list_ = false;

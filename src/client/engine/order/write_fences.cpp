@@ -20,6 +20,8 @@ namespace {
 constexpr std::chrono::milliseconds between_fence_checks{100};
 // TCP has given up a closed connection long before.
 constexpr std::chrono::minutes longest_fence{30};
+constexpr std::chrono::minutes between_sweeps{1};
+constexpr std::size_t few_fences = 16;  // at a node
 constexpr const char* is_not_identified =
     "the server's answer does not identify the connection; behind NAT or a load balancer, that needs the right to INFO";
 
@@ -31,6 +33,12 @@ bool is_write(const request& r) noexcept {
 bool may_be_repeated_late(const request& r) noexcept {
     const bool is_repeatable = r.facts().repeatable || r.own().repeatable();
     return is_repeatable && !routing::only_reads(r.facts()) && r.facts().how != handling::once_script;
+}
+
+// @param is_closed  the connection of the fence
+bool is_concerned(const request& r, bool is_closed) noexcept {
+    return routing::may_have_effect(r.facts()) || r.facts().route == key_route::slot ||
+           routing::spans_slots(r.facts()) || (is_closed && r.order.may_arrive);
 }
 
 // The script in place of a command need not name all its keys.
@@ -47,28 +55,70 @@ bool write_fences::fence::is_answered() const noexcept {
 }
 
 auto write_fences::find(const connection& on) noexcept -> position {
-    return std::ranges::find_if(all_, [&on](const fence& f) { return f.on.is(on); });
+    const auto found = by_connection_.find(&on);
+    return found != by_connection_.end() && found->second->on.is(on) ? found->second : all_.end();
 }
 
 auto write_fences::add(connection& on, const request& write) -> fence& {
     auto f = find(on);
     if (f == all_.end()) {
         nodes_.try_emplace(on.node());
-        f = all_.insert(f, {.on = connection_mark{on},
+        f = all_.insert(f, {.number = ++fences_made_,
+                            .key = &on,
+                            .on = connection_mark{on},
                             .node = on.node(),
                             .client = {on.client_id(), on.greeting().sure_run_id(), on.own_address()}});
+        try {
+            shared_.emplace(f->number, f);
+            by_connection_.insert_or_assign(&on, f);
+        } catch (const std::bad_alloc&) {
+            lift(f);
+            throw;
+        }
         follow_server(*f);
     }
-    f->writes.add(slots_of(write), write.position, on.oldest(), engine_.counters().commands);
+    const auto slots = slots_of(write);
+    for (const routing::order_key slot : slots) {
+        if (by_slot_.contains({slot, f->number})) continue;
+        f->slots.push_back(slot);
+        by_slot_.emplace(std::pair{slot, f->number}, &*f);
+    }
+    f->writes.add(slots, write.position, on.oldest(), engine_.counters().commands);
     return *f;
+}
+
+// No fence becomes `shared` again.
+void write_fences::place(fence& f, routing::node_id node, state now) noexcept {
+    if (f.now == state::shared && now != state::shared) shared_.erase(f.number);
+    count(f, false);
+    f.node = node;
+    f.now = now;
+    count(f, true);
+}
+
+void write_fences::count(const fence& f, bool is_added) noexcept {
+    at_node& at = nodes_.find(f.node)->second;
+    if (f.now != state::shared) is_added ? ++at.standing : --at.standing;
+    if (f.now == state::closed) is_added ? ++at.closed : --at.closed;
+}
+
+// All requests that wait look at the fences again. If many fences change one after the other, they do so only once.
+void write_fences::wake_waiting(routing::node_id node) noexcept {
+    if (nodes_.find(node)->second.standing <= few_fences) return engine_.order().wake_line(retry_queue::fence);
+    owes_wake_ = true;
+    look_soon();
+}
+
+void write_fences::look_soon() noexcept {
+    if (!scheduled()) engine_.timers().add(*this, io::clock::now() + between_fence_checks);
 }
 
 void write_fences::wait_for_replies(fence& f) noexcept {
     const auto now = io::clock::now();
-    f.now = state::exclusive;
+    place(f, f.node, state::exclusive);
     f.is_watched = true;
     f.close_at = now + engine_.settings().connect_timeout;
-    if (!scheduled()) engine_.timers().add(*this, now + between_fence_checks);
+    look_soon();
     engine_.health().review(f.node);
 }
 
@@ -82,8 +132,8 @@ void write_fences::server_is_at(routing::node_id node, std::string run_id) {
 
 void write_fences::follow_server(fence& f) noexcept {
     if (moved_server_.empty() || f.client.run_id != moved_server_ || f.node == moved_to_) return;
-    const routing::node_id before = std::exchange(f.node, moved_to_);
-    if (f.now == state::asking) f.now = state::closed;
+    const routing::node_id before = f.node;
+    place(f, moved_to_, f.now == state::asking ? state::closed : f.now);
     if (f.now == state::shared) wait_for_replies(f);
     engine_.health().review(before);
     engine_.health().review(f.node);
@@ -94,17 +144,26 @@ void write_fences::follow_server(fence& f) noexcept {
 void write_fences::lift(position f) noexcept {
     const routing::node_id node = f->node;
     const bool has_held = f->now != state::shared || f->is_watched;
+    count(*f, false);
+    shared_.erase(f->number);
+    for (const routing::order_key slot : f->slots) by_slot_.erase({slot, f->number});
+    if (const auto latest = by_connection_.find(f->key); latest != by_connection_.end() && latest->second == f)
+        by_connection_.erase(latest);
     all_.erase(f);
     if (!has_held || engine_.closed()) return;
     engine_.health().review(node);
-    engine_.order().wake_line(retry_queue::fence);
+    wake_waiting(node);
 }
 
 void write_fences::lift_outdated() noexcept {
+    for (auto next = shared_.begin(); next != shared_.end();) {
+        if (const position f = next++->second; f->is_answered()) lift(f);
+    }
+    if (engine_.called_at() < next_sweep_) return;
+    next_sweep_ = engine_.called_at() + between_sweeps;
     const auto old = engine_.called_at() - longest_fence;
     for (auto next = all_.begin(); next != all_.end();) {
-        const auto f = next++;
-        if (f->now == state::shared ? f->is_answered() : f->now == state::closed && f->close_at < old) lift(f);
+        if (const auto f = next++; f->now == state::closed && f->close_at < old) lift(f);
     }
 }
 
@@ -135,8 +194,9 @@ bool write_fences::keeps_open(const connection& on) noexcept {
 
 bool write_fences::precede(const command_facts& command) const noexcept {
     const routing::order_key keys = routing::keys_reached_by(command);
-    return has_gap_ || std::ranges::any_of(all_, [&](const fence& f) {
-               return f.now == state::shared && !f.is_answered() && f.writes.precede({&keys, 1}, f.on.open()->oldest());
+    return has_gap_ || std::ranges::any_of(shared_, [&](const auto& each) {
+               const fence& f = *each.second;
+               return !f.is_answered() && f.writes.precede({&keys, 1}, f.on.open()->oldest());
            });
 }
 
@@ -150,18 +210,21 @@ void write_fences::on_due(io::time_point now) {
         const bool is_over = f.now == state::exclusive && (now >= f.close_at || !engine_.router().is_primary(f.node));
         return f.is_answered() || (is_over && !f.on.open()->held() && !f.on.open()->is_read_directly());
     };
-    for (auto f = std::ranges::find_if(all_, is_due); f != all_.end(); f = std::ranges::find_if(all_, is_due)) {
-        if (f->is_answered()) {
-            lift(f);
-        } else {
-            f->on.open()->fail(base::brief_error(errc::timed_out, "a write that was given up had no reply"));
-        }
+    std::vector<std::shared_ptr<connection>> overdue;  // The end of one may change other fences.
+    for (auto next = all_.begin(); next != all_.end();) {
+        const auto f = next++;
+        if (is_due(*f)) f->is_answered() ? lift(f) : overdue.push_back(f->on.open());
     }
+    for (const auto& on : overdue) {
+        if (const auto f = find(*on); f != all_.end() && is_due(*f) && !f->is_answered())
+            on->fail(base::brief_error(errc::timed_out, "a write that was given up had no reply"));
+    }
+    if (std::exchange(owes_wake_, false)) engine_.order().wake_line(retry_queue::fence);
     for (fence& f : all_) {
         if (!f.is_watched) continue;
-        const std::uint64_t oldest = f.on.open()->oldest();
-        if (std::exchange(f.oldest, oldest) != oldest) engine_.order().wake_line(retry_queue::fence);
-        engine_.timers().add(*this, now + between_fence_checks);
+        look_soon();
+        const auto on = f.on.open();
+        if (on && std::exchange(f.oldest, on->oldest()) != on->oldest()) engine_.order().wake_line(retry_queue::fence);
     }
     for (auto& [node, at] : nodes_) {
         if (at.is_busy && engine_.order().retries().holds_for(retry_queue::fence)) ask_next(node);
@@ -172,20 +235,20 @@ void write_fences::on_due(io::time_point now) {
 // --- connections that end ---
 
 void write_fences::closing(connection& c, const connection_end& how) noexcept try {
-    if (engine_.closed()) return;  // No request follows, and each connection would search all fences.
+    if (engine_.closed()) return;  // No request follows.
     if (const auto known = find(c); known != all_.end() && known->is_answered()) lift(known);
     c.for_each_in_flight([&](const request& r) {
         if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r))) add(c, r);
     });
     const auto f = find(c);
     if (f == all_.end()) return;
-    f->now = state::closed;
+    place(*f, f->node, state::closed);
     f->is_watched = false;
     f->by_server = how.by_server;
     f->oldest = c.oldest();
     f->close_at = io::clock::now();
-    engine_.order().wake_line(retry_queue::fence);  // The first of them has the server asked.
-    if (f->client.id != 0) return;                  // node_health reviews the node when the connection has ended.
+    wake_waiting(f->node);          // The first of them has the server asked.
+    if (f->client.id != 0) return;  // node_health reviews the node when the connection has ended.
     cannot_close(f, base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
 } catch (const std::bad_alloc&) {
     unclosed_anywhere_ = engine_.counters().commands;
@@ -227,25 +290,32 @@ bool write_fences::refuses_repeat(request& r, routing::node_id node) noexcept {
 // --- later requests ---
 
 bool write_fences::stands_at(routing::node_id node) const noexcept {
-    return std::ranges::any_of(all_, [node](const fence& f) { return f.node == node && f.now != state::shared; });
+    const auto at = nodes_.find(node);
+    return at != nodes_.end() && at->second.standing != 0;
 }
 
-bool write_fences::holds(const request& r, routing::node_id node) const noexcept {
-    return std::ranges::any_of(all_, [&](const fence& f) { return f.node == node && holds(f, r); });
-}
-
-bool write_fences::holds(const fence& f, const request& r) noexcept try {
-    if (f.now == state::shared && (r.session() == nullptr || !is_write(r) || f.is_answered())) return false;
-    if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
-    const bool is_concerned =
-        routing::may_have_effect(r.facts()) || r.facts().route == key_route::slot || routing::spans_slots(r.facts());
-    if (!is_concerned && (f.now < state::closed || !r.order.may_arrive)) return false;
-    const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // A session would wait for ever if writes for its slot keep timing out.
-    return f.writes.precede(slots_of(r), on ? on->oldest() : f.oldest,
-                            f.now == state::shared ? r.number() : UINT64_MAX);
+bool write_fences::holds(const request& r, routing::node_id node) const noexcept try {
+    if (!stands_at(node) && (shared_.empty() || r.session() == nullptr)) return false;
+    const auto slots = slots_of(r);
+    const auto holds_it = [&](const fence& f) { return f.node == node && holds(f, r, slots); };
+    if (std::ranges::any_of(slots, [](routing::order_key slot) { return slot >= routing::no_slot; }))
+        return is_concerned(r, true) && std::ranges::any_of(all_, holds_it);
+    const auto is_fenced = [&](routing::order_key slot) {
+        return std::any_of(by_slot_.lower_bound({slot, 0}), by_slot_.upper_bound({slot, UINT64_MAX}),
+                           [&](const auto& each) { return holds_it(*each.second); });
+    };
+    return is_fenced(routing::every_slot) || std::ranges::any_of(slots, is_fenced);
 } catch (const std::bad_alloc&) {
     return true;
+}
+
+bool write_fences::holds(const fence& f, const request& r, std::span<const routing::order_key> slots) noexcept {
+    if (f.now == state::shared && (r.session() == nullptr || !is_write(r) || f.is_answered())) return false;
+    if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
+    if (!is_concerned(r, f.now >= state::closed)) return false;
+    const auto on = f.now < state::closed ? f.on.open() : nullptr;
+    // A session would wait for ever if writes for its slot keep timing out.
+    return f.writes.precede(slots, on ? on->oldest() : f.oldest, f.now == state::shared ? r.number() : UINT64_MAX);
 }
 
 bool write_fences::looks_at(request& r, routing::node_id node) {
@@ -254,10 +324,12 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
     // A session keeps its connection to the former address.
     if (r.session() != nullptr && moved_to_ != routing::no_node && holds(r, moved_to_)) node = moved_to_;
     if (holds(r, node)) {
+        const auto slots = slots_of(r);
         r.route.attempt.not_sent();
         engine_.order().wait_in(retry_queue::fence, r, node);
-        for (fence& f : all_) f.is_watched = f.is_watched || (f.now == state::shared && f.node == node && holds(f, r));
-        if (!scheduled()) engine_.timers().add(*this, io::clock::now() + between_fence_checks);
+        look_soon();
+        for (const auto& [number, f] : shared_)
+            f->is_watched = f->is_watched || (f->node == node && holds(*f, r, slots));
         ask_next(node);
         return true;
     }
@@ -268,14 +340,15 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
 // One question covers all connections. The client has the server close all that it still lists, and reads one of the
 // answers. When that fence is lifted, the requests that wait come back, and the next list shows the others.
 void write_fences::ask_next(routing::node_id node) {
+    const auto known = nodes_.find(node);
+    if (known == nodes_.end() || known->second.closed == 0) return;
+    at_node& at = known->second;
+    if (at.query && at.query->under_way()) return;
     const auto is_closed = [node](const fence& f) { return f.node == node && f.now == state::closed; };
     std::vector<std::int64_t> clients;
     for (const fence& f : all_) {
         if (is_closed(f)) clients.push_back(f.client.id);
     }
-    if (clients.empty()) return;
-    at_node& at = nodes_.find(node)->second;
-    if (at.query && at.query->under_way()) return;
     routing::query list = routing::about_connections(command_id::client_list, clients);
     // The shared connection may be slow, but a server at its limit of clients takes no other.
     list.has_own_connection = !at.has_failed || !engine_.nodes().answers(node);
@@ -284,7 +357,9 @@ void write_fences::ask_next(routing::node_id node) {
     at.is_busy = false;
     at.killed = 0;
     at.query->wire.on = nullptr;  // It may fail without a connection.
-    for (fence& f : all_) f.now = is_closed(f) ? state::asking : f.now;
+    for (fence& f : all_) {
+        if (is_closed(f)) place(f, node, state::asking);
+    }
     at.query->ask(std::move(list), io::clock::now() + engine_.settings().command_timeout);
 }
 
@@ -295,7 +370,9 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
     const bool had_failed = at.has_failed;
     at.has_failed = !routing::has_reply(outcome);
     if (outcome != routing::query_outcome::busy && !at.has_failed) return conclude(node, answer);
-    for (fence& f : all_) f.now = f.node == node && f.now == state::asking ? state::closed : f.now;
+    for (fence& f : all_) {
+        if (f.node == node && f.now == state::asking) place(f, node, state::closed);
+    }
     if (outcome == routing::query_outcome::busy) {
         at.is_busy = true;
         return engine_.timers().add(*this, io::clock::now() + between_fence_checks);
@@ -313,13 +390,14 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
 void write_fences::conclude(routing::node_id node, const result<reply_view>& answer) {
     at_node& at = nodes_.find(node)->second;
     const std::string run_id = answer ? at.query->answered_on().greeting().sure_run_id() : std::string{};
+    const auto list = answer ? std::optional{topology::client_list{*answer}} : std::nullopt;
     std::vector<std::int64_t> to_close;
     for (auto next = all_.begin(); next != all_.end();) {
         const auto f = next++;
         if (f->node != node || f->now != state::asking) continue;
         using enum topology::listing;
         const auto found = !answer                                 ? doubtful
-                           : at.killed == 0                        ? topology::find_client(*answer, run_id, f->client)
+                           : at.killed == 0                        ? topology::find_client(*list, run_id, f->client)
                            : answer->kind() != value_kind::integer ? doubtful
                            : f->client.id == at.killed             ? absent
                                                                    : present;
@@ -330,7 +408,7 @@ void write_fences::conclude(routing::node_id node, const result<reply_view>& ans
         } else if (at.killed == 0) {
             to_close.push_back(f->client.id);
         } else {
-            f->now = state::closed;
+            place(*f, node, state::closed);
         }
     }
     if (!to_close.empty()) return kill(at, to_close);

@@ -10,10 +10,13 @@
 
 #include <cstdint>
 #include <list>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
+#include <utility>
+#include <vector>
 
 #include "client/connection/connection_events.hpp"
 #include "client/connection/connection_mark.hpp"
@@ -73,11 +76,14 @@ class write_fences final : private timed {
         asking,     // the server is being asked to close it
     };
     struct fence {
+        std::uint64_t number = 0;
+        const connection* key = nullptr;  // in `by_connection_`; it may have been destroyed
         connection_mark on;
-        routing::node_id node = routing::no_node;
+        routing::node_id node = routing::no_node;  // These two are changed by place().
         state now = state::shared;
-        bool is_watched = false;  // by the timer: it is `exclusive`, or a session waits for it
-        bool by_server = false;   // see connection_end
+        std::vector<routing::order_key> slots{};  // in `by_slot_`
+        bool is_watched = false;                  // by the timer: it is `exclusive`, or a session waits for it
+        bool by_server = false;                   // see connection_end
         routing::given_up_writes writes{};
         std::uint64_t oldest = 0;  // of its connection: when the timer last looked, or when it was closed
         // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
@@ -90,6 +96,8 @@ class write_fences final : private timed {
     };
     // For a node that has had a fence.
     struct at_node {
+        std::size_t standing = 0;  // its fences that are not `shared`
+        std::size_t closed = 0;    // those that are `closed`
         std::optional<internal_query> query;
         std::int64_t killed = 0;  // the connection that the query closes; 0: it asks for the list
         bool has_failed = false;  // the last query has not reached the server
@@ -101,10 +109,15 @@ class write_fences final : private timed {
 
     [[nodiscard]] position find(const connection& on) noexcept;
     fence& add(connection& on, const request& write);
+    void place(fence& f, routing::node_id node, state now) noexcept;
+    void count(const fence& f, bool is_added) noexcept;
+    void wake_waiting(routing::node_id node) noexcept;
+    void look_soon() noexcept;
     void wait_for_replies(fence& f) noexcept;
     void follow_server(fence& f) noexcept;
     [[nodiscard]] bool looks_at(request& r, routing::node_id node);
-    [[nodiscard]] static bool holds(const fence& f, const request& r) noexcept;
+    [[nodiscard]] static bool holds(const fence& f, const request& r,
+                                    std::span<const routing::order_key> slots) noexcept;
     void ask_next(routing::node_id node);
     void told(routing::node_id node, const result<reply_view>& answer);
     void conclude(routing::node_id node, const result<reply_view>& answer);
@@ -116,7 +129,13 @@ class write_fences final : private timed {
     void on_due(io::time_point now) override;
 
     engine& engine_;
-    std::list<fence> all_;
+    std::list<fence> all_;  // There may be one for each of thousands of connections.
+    std::unordered_map<const connection*, position> by_connection_;                 // the latest
+    std::map<std::pair<routing::order_key, std::uint64_t>, const fence*> by_slot_;  // and by number
+    std::map<std::uint64_t, position> shared_;  // those in that state, by number: a few for each node
+    std::uint64_t fences_made_ = 0;
+    io::time_point next_sweep_{};  // for those that are too old
+    bool owes_wake_ = false;       // see wake_waiting()
     std::unordered_map<routing::node_id, at_node> nodes_;
     routing::node_id moved_to_ = routing::no_node;  // these two are from server_is_at()
     std::string moved_server_;

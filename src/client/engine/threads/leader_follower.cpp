@@ -81,7 +81,7 @@ inline bool leader_follower::read(std::unique_lock<std::mutex>& lock, connection
 // The reply may lie in the socket, above all after a pause of the process. True: as for sleep().
 [[gnu::noinline]] bool leader_follower::look_last_time(std::unique_lock<std::mutex>& lock, waiter& w,
                                                        io::time_point now, io::time_point deadline) {
-    engine_.read_arrived();
+    engine_.read_arrived(deadline, w.only_request());
     if (!engine_.at_rest()) engine_.flush_soon();
     if (w.done_ || now < deadline + engine::too_late) return false;
     // The thread that reads this connection has been paused, too.
@@ -167,7 +167,8 @@ void leader_follower::wake(waiters& finished, std::size_t most) noexcept {
     }
 }
 
-// Wakes a sleeper for each connection that no thread reads, and one for those who await no connection.
+// Wakes a sleeper for each connection that no thread reads. One who awaits no connection runs the event loop, and so
+// serves all behind it.
 // @param own  this thread goes on to read it, or to sleep for it
 void leader_follower::pass_on(io::wake_group::call& wakes, const connection* own) noexcept {
     if (driver_ != nullptr || has_thread()) return;
@@ -181,7 +182,7 @@ void leader_follower::pass_on(io::wake_group::call& wakes, const connection* own
         if (std::ranges::find(so_far, awaited) != so_far.end()) continue;
         if (!std::exchange(w.woken_, true)) wakes.add_woken(w.wake_);
         taken[size++] = awaited;
-        if (size == taken.size()) return;
+        if (awaited == nullptr || size == taken.size()) return;
     }
 }
 

@@ -42,6 +42,8 @@ class waiter : public boost::intrusive::list_base_hook<boost::intrusive::tag<asl
     [[nodiscard]] bool done() const noexcept { return done_; }
     /// A connection on which something that the thread waits for is in flight; nullptr if there is none.
     [[nodiscard]] virtual connection* awaited() noexcept = 0;
+    /// nullptr: the thread waits for several requests, or for something else.
+    [[nodiscard]] virtual const request* only_request() const noexcept { return nullptr; }
     /// The thread asks this function every `check_interval` while it waits, and stops if it returns true. nullptr: it
     /// waits until its deadline. Has no effect on leader_follower::leave_to_thread().
     void leave_if(bool (*cancelled)() noexcept) noexcept { cancelled_ = cancelled; }

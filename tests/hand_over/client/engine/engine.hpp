@@ -249,7 +249,7 @@ class engine {
     [[nodiscard]] static bool at_rest() { return false; }
     void called(io::time_point /*now*/) {}
     static constexpr std::chrono::milliseconds too_late{20};
-    void read_arrived() {
+    void read_arrived(io::time_point /*by*/, const request* /*only*/) {
         for (connection& c : connections_) c.look();
     }
     [[nodiscard]] static bool has_due(io::time_point /*now*/) { return false; }
