@@ -11,6 +11,7 @@
 
 #include "backlog/backlog_faults.hpp"
 #include "backlog/many_subscribers.hpp"
+#include "backlog/many_connections.hpp"
 #include "backlog/open_calls.hpp"
 #include "backlog/open_slots.hpp"
 #include "laws/tested_client.hpp"
@@ -229,6 +230,7 @@ outcome run_sizes(const backlog_plan& p, trace::mode m) {
 }  // namespace
 
 outcome run(const backlog_plan& p, trace::mode m) {
+    if (outcome crowd = run_steps(plan_connections(p.servers.seed), m); crowd.violation) return crowd;
     if (m == trace::mode::all) std::puts(p.text().c_str());
     outcome result = run_sizes(p, m);
     if (result.violation) result.violation->append(" [" + p.text() + "]");
