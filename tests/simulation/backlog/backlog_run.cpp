@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "backlog/backlog_faults.hpp"
-#include "backlog/many_subscribers.hpp"
 #include "backlog/many_connections.hpp"
+#include "backlog/many_subscribers.hpp"
 #include "backlog/open_calls.hpp"
 #include "backlog/open_slots.hpp"
 #include "laws/tested_client.hpp"
