@@ -56,11 +56,11 @@ class vector_filter {
 };
 
 struct vsim_options {
-    exact<std::int64_t> count = 10;
+    valkeyxx::exact<std::int64_t> count = 10;
     vector_filter filter{};
-    exact<int> ef = 0;         ///< candidates that are examined; 0: the server's default
-    exact<int> filter_ef = 0;  ///< candidates on which the filter is tried; 0: the server's default
-    bool exact = false;        ///< compares with every element
+    valkeyxx::exact<int> ef = 0;         ///< candidates that are examined; 0: the server's default
+    valkeyxx::exact<int> filter_ef = 0;  ///< candidates on which the filter is tried; 0: the server's default
+    bool exact = false;                  ///< compares with every element
 };
 
 /// An element that vsim() has found.

@@ -48,7 +48,7 @@ TEST_P(commands, a_negative_time_does_not_block) {
 // A server would take some of these for 0, and block for ever.
 TEST_P(commands, a_raw_pop_ends_however_its_time_is_spelt) {
     for (const char* time : {"-0.001", "-1e-3", "-0.0001", "-5", "0.0001", "1e-3", "1e-400", "0x0.04", "+.01"}) {
-        EXPECT_TRUE(run(raw("BLPOP", "l", time).within(1min)).is_null()) << time;
+        EXPECT_TRUE(run(raw("BLPOP", "l", time).within(1min)).view().is_null()) << time;
     }
     EXPECT_EQ(refusal(raw("BLPOP", "l", "soon")), "ERR");
 }
