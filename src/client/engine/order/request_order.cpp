@@ -363,8 +363,10 @@ void request_order::release_first_in(routing::node_id line) noexcept {
     resume();
 }
 
-void request_order::wake_line(routing::node_id line) noexcept {
-    while (order_entry* const e = retries_.first_in(line)) release(*e);
+std::size_t request_order::wake_line(routing::node_id line) noexcept {
+    std::size_t woken = 0;
+    for (; order_entry* const e = retries_.first_in(line); ++woken) release(*e);
+    return woken;
 }
 
 void request_order::release_line(routing::node_id line) noexcept {

@@ -68,8 +68,8 @@ class request_order {
     [[nodiscard]] bool has_woken() const noexcept { return calls_.has_woken(); }
     /// The requests that were woken go on, in the order of their numbers. They may come back.
     void resume() noexcept;
-    /// The requests in the line go on at the end of the turn.
-    void wake_line(routing::node_id line) noexcept;
+    /// The requests in the line go on at the end of the turn. Returns their number.
+    std::size_t wake_line(routing::node_id line) noexcept;
     // Each of these wakes some requests, and calls resume().
     void release_first_in(routing::node_id line) noexcept;
     void release_line(routing::node_id line) noexcept;

@@ -21,7 +21,7 @@ constexpr std::chrono::milliseconds between_fence_checks{100};
 // TCP has given up a closed connection long before.
 constexpr std::chrono::minutes longest_fence{30};
 constexpr std::chrono::minutes between_sweeps{1};
-constexpr std::size_t few_fences = 16;  // at a node
+constexpr std::size_t most_woken_at_once = 128;  // requests, between two checks
 constexpr const char* is_not_identified =
     "the server's answer does not identify the connection; behind NAT or a load balancer, that needs the right to INFO";
 
@@ -102,11 +102,19 @@ void write_fences::count(const fence& f, bool is_added) noexcept {
     if (f.now == state::closed) is_added ? ++at.closed : --at.closed;
 }
 
-// All requests that wait look at the fences again. If many fences change one after the other, they do so only once.
-void write_fences::wake_waiting(routing::node_id node) noexcept {
-    if (nodes_.find(node)->second.standing <= few_fences) return engine_.order().wake_line(retry_queue::fence);
-    owes_wake_ = true;
-    look_soon();
+// All requests that wait look at the fences again. If they are many and fences keep changing, they do so only at the
+// next check.
+void write_fences::wake_waiting() noexcept {
+    if (const auto now = io::clock::now(); now >= woken_until_) {
+        woken_ = 0;
+        woken_until_ = now + between_fence_checks;
+    }
+    if (woken_ < most_woken_at_once) {
+        woken_ += engine_.order().wake_line(retry_queue::fence);
+    } else {
+        owes_wake_ = true;
+        look_soon();
+    }
 }
 
 void write_fences::look_soon() noexcept {
@@ -152,7 +160,7 @@ void write_fences::lift(position f) noexcept {
     all_.erase(f);
     if (!has_held || engine_.closed()) return;
     engine_.health().review(node);
-    wake_waiting(node);
+    wake_waiting();
 }
 
 void write_fences::lift_outdated() noexcept {
@@ -247,7 +255,7 @@ void write_fences::closing(connection& c, const connection_end& how) noexcept tr
     f->by_server = how.by_server;
     f->oldest = c.oldest();
     f->close_at = io::clock::now();
-    wake_waiting(f->node);          // The first of them has the server asked.
+    wake_waiting();                 // The first of them has the server asked.
     if (f->client.id != 0) return;  // node_health reviews the node when the connection has ended.
     cannot_close(f, base::brief_error(errc::connection_lost, "the ID of the connection is unknown, as in RESP2"));
 } catch (const std::bad_alloc&) {
@@ -412,6 +420,8 @@ void write_fences::conclude(routing::node_id node, const result<reply_view>& ans
         }
     }
     if (!to_close.empty()) return kill(at, to_close);
+    // The requests that wait may not come back before the next check.
+    if (at.closed != 0 && engine_.order().retries().holds_for(retry_queue::fence)) return ask_next(node);
     connection* const on = at.query->wire.on;
     if (on == nullptr || !on->is_for_probes() || !on->ready()) return;
     // The requests that have waited need a connection now, and the server may have room for only this one.

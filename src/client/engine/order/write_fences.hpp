@@ -111,7 +111,7 @@ class write_fences final : private timed {
     fence& add(connection& on, const request& write);
     void place(fence& f, routing::node_id node, state now) noexcept;
     void count(const fence& f, bool is_added) noexcept;
-    void wake_waiting(routing::node_id node) noexcept;
+    void wake_waiting() noexcept;
     void look_soon() noexcept;
     void wait_for_replies(fence& f) noexcept;
     void follow_server(fence& f) noexcept;
@@ -135,7 +135,10 @@ class write_fences final : private timed {
     std::map<std::uint64_t, position> shared_;  // those in that state, by number: a few for each node
     std::uint64_t fences_made_ = 0;
     io::time_point next_sweep_{};  // for those that are too old
-    bool owes_wake_ = false;       // see wake_waiting()
+    // For wake_waiting(): so many requests have been woken in the period that ends then.
+    std::size_t woken_ = 0;
+    io::time_point woken_until_{};
+    bool owes_wake_ = false;
     std::unordered_map<routing::node_id, at_node> nodes_;
     routing::node_id moved_to_ = routing::no_node;  // these two are from server_is_at()
     std::string moved_server_;
