@@ -127,12 +127,13 @@ routing::successor single_server_updater::refused(connection& on, const routing:
 // At an address of the URL, the question about a silent connection already shows where the URL leads.
 //
 // Each connection that begins, ends or stays silent leads here. So if there are many, they are searched only now and
-// then; a silent one comes again.
+// then.
 void single_server_updater::primary_down(routing::node_id node, io::time_point now) {
     constexpr std::uint32_t few_connections = 32;
     constexpr std::chrono::milliseconds between_searches{100};
     if (node != primary() || engine_.open_connections(node) == 0) return;
-    if (engine_.open_connections(node) > few_connections && now < next_silence_search_) return;
+    owes_silence_search_ = engine_.open_connections(node) > few_connections && now < next_silence_search_;
+    if (owes_silence_search_) return schedule();
     next_silence_search_ = now + between_searches;
     const bool is_learned = search_.is_learned(engine_.router().address_of(node));
     const connection* const silent = first_connection_to(engine_, node, [&](const connection& c) {
@@ -160,7 +161,7 @@ void single_server_updater::disconnected(routing::node_id node) {
 
 void single_server_updater::connected(const connection& c) {
     if (c.node() != primary() || c.reading()) return;
-    if (server_of(c) != newest_run_id_) next_silence_search_ = {};
+    if (server_of(c) != newest_run_id_) next_silence_search_ = io::clock::now();
     newest_run_id_ = server_of(c);
     const connection* const shared = engine_.nodes().shared_connection(c.node());
     const bool has_moved =
@@ -395,7 +396,8 @@ void single_server_updater::hold(io::clock::duration limit) {
 
 void single_server_updater::schedule() {
     if (is_over()) return;
-    const auto next = search_.is_over() ? io::clock::now() : std::min(search_.due(), held_until_);
+    auto next = search_.is_over() ? io::clock::now() : std::min(search_.due(), held_until_);
+    if (owes_silence_search_) next = std::min(next, next_silence_search_);
     if (next != no_time && (!scheduled() || next < due())) engine_.timers().add(*this, next);
 }
 
@@ -420,6 +422,7 @@ void single_server_updater::on_due(io::time_point now) {
         engine_.nodes().end_hold();
     }
     if (has_ended && std::exchange(has_waiting_calls_, false)) engine_.order().release_all();
+    if (now >= next_silence_search_ && std::exchange(owes_silence_search_, false)) primary_down(primary(), now);
     if (!is_over() && now >= search_.due()) begin_search();
     schedule();
 }

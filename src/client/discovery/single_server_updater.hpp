@@ -90,7 +90,8 @@ class single_server_updater final : public topology_updater, private timed {
     std::string newest_run_id_;              // of the last connection to the primary's address
     io::time_point next_silence_search_{};   // see primary_down()
     std::string problem_;                    // why the last address that a server has named is of no use
-    bool is_at_named_replica_ = false;       // the URL has led to a replica from the start
+    bool owes_silence_search_ = false;
+    bool is_at_named_replica_ = false;  // the URL has led to a replica from the start
     bool named_replica_redirects_ = false;
     bool has_waiting_calls_ = false;
     bool has_rested_ = false;  // since the search began

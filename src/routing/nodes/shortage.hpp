@@ -5,6 +5,7 @@
 // other.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <system_error>
@@ -26,6 +27,12 @@ enum class shortage : std::uint8_t {
 /// A full server cannot give its reason before the TLS handshake, and only closes the connection.
 /// @param failure  of the socket during that handshake; none if TLS itself has failed, as for a certificate
 [[nodiscard]] shortage shortage_in_tls(std::error_code failure) noexcept;
+
+/// A proxy may refuse all new connections while the open ones work. So only a few are given up for one at a server.
+/// @param yields  idle connections that have already been closed in vain for this one
+[[nodiscard]] constexpr bool may_yield(shortage what, std::size_t yields) noexcept {
+    return what == shortage::descriptors || (what == shortage::clients && yields < 3);
+}
 
 /// False: it only helps to close a connection to the same node.
 [[nodiscard]] constexpr bool is_relieved_at_any_node(shortage what) noexcept {

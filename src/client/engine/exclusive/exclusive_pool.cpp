@@ -367,7 +367,7 @@ exclusive_pool::member* exclusive_pool::least_needed(routing::node_id node, rout
 }
 
 bool exclusive_pool::make_room(routing::node_id node, routing::shortage what) noexcept {
-    member* const spare = what != routing::shortage::none ? least_needed(node, what) : nullptr;
+    member* const spare = least_needed(node, what);
     if (spare == nullptr) return false;
     close_member(*spare, "the connection was idle, and another one needed its place");
     return true;
@@ -451,8 +451,11 @@ void exclusive_pool::connect_over(routing::node_id node) noexcept {
         if (found == pools_.end() || found->second.queue.empty()) continue;
         const auto& d = engine_.dialling_of(node);
         if (d.failing() && d.too_early(io::clock::now())) {
-            // While another attempt is under way, they would only return to the queue. Its end leads here again.
-            if (!d.under_way()) send_back(found->second, error{d.why()});
+            // While another attempt is under way, most return to the queue. So they do not leave it at each failure.
+            const auto now = io::clock::now();
+            if (d.under_way() && now < found->second.next_return) continue;
+            found->second.next_return = now + engine_.settings().suspect_after;
+            send_back(found->second, error{d.why()});
         } else {
             serve_queue(found->second, node, reading);
         }

@@ -142,9 +142,10 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
         member_list<&member::in_probes> probes;
         member_list<&member::in_ordered> ordered;  // those that may have a request which keeps an order with others
         boost::intrusive::list<request> queue;
-        std::size_t uncounted = 0;    // members that are not for calls
-        std::uint64_t losses = 0;     // calls of check_idle()
-        io::time_point next_check{};  // before it, check_idle() sends no PING
+        std::size_t uncounted = 0;     // members that are not for calls
+        std::uint64_t losses = 0;      // calls of check_idle()
+        io::time_point next_check{};   // before it, check_idle() sends no PING
+        io::time_point next_return{};  // see connect_over()
 
         /// nullptr: the connection has left.
         [[nodiscard]] member* find(const connection& c) noexcept;
