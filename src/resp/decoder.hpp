@@ -87,6 +87,8 @@ class decoder {
     /// After `need_more`: how many bytes are missing at least; 1 if that is unknown. The server announces this number,
     /// and only the limits bound it: do not reserve memory for it blindly.
     [[nodiscard]] std::size_t missing() const noexcept { return wanted_ > seen_ ? wanted_ - seen_ : 1; }
+    /// The memory for the values of the incomplete reply, which can be several times its size.
+    [[nodiscard]] std::size_t bytes_of_nodes() const noexcept { return tape_.size() * sizeof(node); }
     /// After `need_more`: where the text begins if the reply is one bulk string whose header is there. Then only text
     /// and its line end are missing. 0: it is something else.
     [[nodiscard]] std::size_t begun_text() const noexcept;

@@ -356,7 +356,9 @@ bool connection::parse() noexcept try {
                 return true;
         } else {
             const bool incomplete = outcome == resp::decoder::status::need_more;
-            if (incomplete && handshake_.awaits_reply() && !handshake_.accepts_size(in_.least_size())) return false;
+            if (incomplete && handshake_.awaits_reply() &&
+                !handshake_.accepts_size(std::max(in_.least_size(), in_.decoder().bytes_of_nodes())))
+                return false;
             if (!incomplete && !get_past_reply()) {
                 const error why{errc::protocol_error,
                                 "the server sent data that is not RESP: " + in_.decoder().problem()};

@@ -109,8 +109,8 @@ std::vector<file_state> system_authorities::look_at_all_files() const {
     return files;
 }
 
-// All programs of the system use the bundle, and most servers need only one of its certificates. So a flaw does not
-// stop the client, which then trusts what OpenSSL finds in it.
+// A flaw does not stop the client, since the directories may have the authority. Like the system's other programs, it
+// then trusts what OpenSSL reads from the bundle, which is nothing if a block is damaged.
 bool system_authorities::read_bundle(x509_store_st* into, bool is_empty) {
     flaw_.clear();
     if (!is_empty) {

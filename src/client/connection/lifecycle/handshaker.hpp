@@ -32,7 +32,7 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] bool awaits_reply() const noexcept { return stage_ == stage::handshaking; }
     /// The answer of the credential_source, for the handshake or for a connection that is ready.
     void authorize(const result<credentials>& answer);
-    /// Requires awaits_reply(). The next reply has at least so many bytes. False: the connection has been ended for it.
+    /// Requires awaits_reply(). The next reply needs at least so many bytes. False: that has ended the connection.
     [[nodiscard]] bool accepts_size(std::size_t bytes);
     /// True: the handshake has succeeded. Call accept() and finish() next.
     [[nodiscard]] bool handshake_reply(reply_view reply);
