@@ -49,9 +49,10 @@ void read_nodes(reply_view reply, bool from_replicas) {
         return;
     }
     const features::node_snapshot look = std::move(reader).look();
-    require(look.self() != nullptr, "a node knows itself");
-    const auto first = look.owned.next(0);
-    require(first == slot_count || look.owner_of(first) != nullptr, "an owned slot has an owner");
+    require(look.find(look.id) != nullptr, "a node knows itself");
+    const auto first = look.leaving.next(0);
+    if (first == slot_count) return;
+    require(look.leaving_to(look.target_of(first)).has(first), "a migrating slot leaves to its target");
 }
 
 }  // namespace

@@ -85,7 +85,8 @@ stepped_plan plan_open_slots(std::uint64_t seed) {
                    .keys = (chunks * how.distance * keys_in_chunk) + keys_to_find_nodes,
                    .things = "open slots with " + std::to_string(how.targets) + " targets, and a scan with COUNT " +
                              std::to_string(how.count),
-                   .use_client = how};
+                   .use_client = how,
+                   .has_fault = false};
     p.servers.chunks = slot_count / slots_in_chunk;
     return p;
 }

@@ -7,6 +7,7 @@
 #include <ranges>
 #include <thread>
 #include <tuple>
+#include <utility>
 
 #include "machine/work.hpp"
 
@@ -91,6 +92,10 @@ outcome run_steps(const stepped_plan& p, trace::mode m) {
     step_log large;
     outcome result = run_steps_with(p, p.size / 4, small, m);
     if (!result.violation) result = run_steps_with(p, p.size, large, m);
+    if (!result.violation && p.has_fault && excess_of(small, large)) {
+        small = std::exchange(large, {});
+        result = run_steps_with(p, p.size * 4, large, m);
+    }
     if (!result.violation) result.violation = excess_of(small, large);
     if (result.violation) result.violation->append(" [" + text + "]");
     return result;

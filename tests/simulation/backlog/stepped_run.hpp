@@ -38,6 +38,9 @@ struct stepped_plan {
     std::string things;    ///< what the size counts, and how they are used
     /// Runs in a simulated thread. Its steps must not depend on the size.
     std::function<void(world&, std::size_t size, step_log&)> use_client;
+    /// Two sizes can meet a fault differently, which moves work to another step. So a run whose work grows too fast
+    /// is judged by one with four times its size.
+    bool has_fault = true;
 };
 
 /// A single server or a cluster with short round trips, and a client with default options.

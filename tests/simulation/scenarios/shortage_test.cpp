@@ -50,15 +50,14 @@ SCENARIO(shortage, at_a_server_closes_only_an_idle_connection_to_that_one) {
 }
 
 SCENARIO(shortage, at_a_server_that_takes_no_new_connection_leaves_most_idle_ones_open) {
-    async_client c{settings};
-    std::vector<pending<result<value>>> all;
-    for (int i = 0; i < idle; ++i) all.push_back(start(c, raw("BLPOP", "b", "0.1")));
-    for (const auto& each : all) ASSERT_EQ(ending_of(each.get()), "ok");
-    const int open = servers.primary(0).connections.open();
+    either_client c{synchronous, settings};
+    EXPECT_EQ(ending_of(call(c, get("b"))), "ok");
+    pop_in_burst(c);
+    servers.primary(0).connections.close_oldest();
+    pass(1s);
     servers.primary(0).node().most_clients = 1;
-    EXPECT_NE(ending_of(call(c, raw("SCRIPT", "KILL"), on(servers.primary(0).address()))), "ok");  // needs a probe
-    EXPECT_EQ(servers.primary(0).connections.open(), open - 3);
-    EXPECT_EQ(ending_of(call(c, raw("BLPOP", "b", "0.1"))), "ok");
+    EXPECT_NE(ending_of(call(c, get("b"))), "ok");
+    EXPECT_EQ(servers.primary(0).connections.open(), idle - 3);
 }
 
 SCENARIO(shortage, leaves_the_connections_of_sessions_and_of_pops_alone) {
