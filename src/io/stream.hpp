@@ -23,6 +23,7 @@
 #include "io/address.hpp"
 #include "io/context.hpp"
 #include "io/lookup.hpp"
+#include "io/mutex.hpp"
 #include "io/system/system.hpp"
 #include "io/tcp_options.hpp"
 #include "io/tls.hpp"
@@ -96,7 +97,7 @@ class stream {
         if (tls_) return tls_->read_blocking(into, slice_, held);
         held.unlock();
         const transfer got = system::receive_blocking(fd_, into, slice_);
-        held.lock();
+        io::lock(held);
         return got;
     }
 

@@ -9,6 +9,7 @@
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
+#include "io/mutex.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/results/result_writer.hpp"
 #include "routing/retry/redirect.hpp"
@@ -89,7 +90,7 @@ void client::execute(const pipeline& batch, pipeline_result& into) {
     if (!state_) [[unlikely]]
         return detail::refuse_all(batch, into, detail::moved_from());
     clients::waiting_batch waiting{*state_->engine, state_->waiters, detail::batch::of(into)};
-    std::unique_lock lock{state_->engine->mutex()};
+    auto lock = io::locked(state_->engine->mutex());
     state_->start(lock, batch, into, waiting);
     waiting.wait(lock);
 }

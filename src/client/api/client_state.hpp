@@ -21,6 +21,7 @@
 #include "client/engine/threads/leader_follower.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
+#include "io/mutex.hpp"
 #include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/client.hpp>
@@ -74,7 +75,7 @@ struct client::state {
         if (waiters.has_thread()) return;
         lock.unlock();
         loop.poll();
-        lock.lock();
+        io::lock_again(lock);
         waiters.wake_driver_again();
         // Sentinels announce a failover at any time, and promote a replica about 100 ms later. And calls that fail at
         // once would never read that a node is back.
@@ -105,7 +106,7 @@ struct client::state {
             clients::waiting_request request{*engine, waiters, r, true};
             if (run_by_thread(request, own, submit, io::clock::now())) return;
         }
-        std::unique_lock lock{engine->mutex()};
+        auto lock = io::locked(engine->mutex());
         const auto now = arrive(lock);
         clients::waiting_request request{*engine, waiters, r};
         if (in_scope) [[unlikely]]
@@ -139,7 +140,7 @@ struct client::state {
             explain_misread(c, r);
     }
     bool deliver_cached(const encoded_command& c, detail::receiver& r) {
-        std::unique_lock lock{engine->mutex()};
+        auto lock = io::locked(engine->mutex());
         const value* const reply = engine->features().cache.check_and_find(c, arrive(lock));
         if (reply != nullptr) r.deliver(reply->view());
         engine->turns().flush_if_needed();

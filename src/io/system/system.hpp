@@ -18,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -86,6 +87,9 @@ bool sleep(const std::atomic<std::uint32_t>& word, std::uint32_t expected, std::
            const std::chrono::steady_clock::time_point* deadline) noexcept;
 /// `word` may have been destroyed: only its address is used.
 void wake(const void* word, std::uint32_t bits) noexcept;
+
+/// False: the time has passed, and the mutex is not locked. Some systems wait without a limit.
+bool try_lock_for(std::mutex& m, std::chrono::milliseconds time) noexcept;
 
 std::int64_t process_id() noexcept;
 /// Like pthread_atfork(). Throws std::bad_alloc. A system without fork() never calls these functions.

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <new>
 
+#include "io/mutex.hpp"
 #include "io/system/system.hpp"
 
 namespace valkeyxx::io {
@@ -35,7 +36,7 @@ transfer tls_socket::receive_blocking(std::chrono::milliseconds slice, std::mute
     assert(!has_unread());
     held.unlock();
     const transfer got = system::receive_blocking(fd_, received_, slice);
-    held.lock();
+    io::lock(held);
     unread_ = {received_.data(), got.bytes};
     return got;
 }

@@ -24,7 +24,7 @@ constexpr std::uint64_t most_growth_of_step = 6;
 
 outcome run_steps_once(const stepped_plan& p, std::size_t size, step_log& log, trace::mode m) {
     auto around = std::make_shared<surroundings>(p.servers, m);
-    around->keys = keyspace{p.servers.chunks, p.keys};
+    around->keys = keyspace{p.servers.chunks, size > p.size ? p.keys * (size / p.size) : p.keys};
     around->random.fix();  // so that both sizes meet the same delays
     auto w = std::make_unique<world>(p.servers, std::move(around));
     scheduler::set_client_clock({});

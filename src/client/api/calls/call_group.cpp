@@ -7,6 +7,7 @@
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
 #include "client/engine/turns/pause.hpp"
+#include "io/mutex.hpp"
 
 #include <valkeyxx/detail/client_extension.hpp>
 
@@ -18,7 +19,7 @@ class call_group::state : public std::enable_shared_from_this<state> {
 
     void start(const encoded_command& c, receiver& r) {
         call& added = calls_.try_emplace(&r, *this, r).first->second;
-        std::unique_lock lock{engine_.mutex()};
+        auto lock = io::locked(engine_.mutex());
         added.set_deadline(client_.arrive(lock) + engine_.settings().command_timeout);
         clients::submit_command(engine_, added, c, nullptr, false);
         engine_.flush_soon();
@@ -34,7 +35,7 @@ class call_group::state : public std::enable_shared_from_this<state> {
     [[nodiscard]] bool empty() const noexcept { return calls_.empty(); }
 
     void wait(std::chrono::nanoseconds at_most) {
-        std::unique_lock lock{engine_.mutex()};
+        auto lock = io::locked(engine_.mutex());
         if (!has_news_) {
             // A pause ends the wait. A waiter that reaches its own deadline reads every connection that awaits a reply.
             const auto until = base::later(io::clock::now(), at_most);

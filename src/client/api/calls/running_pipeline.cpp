@@ -1,6 +1,7 @@
 #include <valkeyxx/command_stream.hpp>
 
 #include "client/api/client_state.hpp"
+#include "io/mutex.hpp"
 
 namespace valkeyxx::detail {
 
@@ -50,7 +51,7 @@ running_pipeline::running_pipeline(client& c, const pipeline& commands, pipeline
     client::state& of = *c.state_;
     pipeline_sequence::state& sequence = *part_of.state_;
     state_ = std::make_unique<state>(of, batch::of(into), sequence);
-    std::unique_lock lock{of.engine->mutex()};
+    auto lock = io::locked(of.engine->mutex());
     if (sequence.latest != nullptr && sequence.latest->running.must_end_before(commands)) sequence.latest->wait(lock);
     sequence.came_back();
     state_->away_before = sequence.away;
@@ -60,7 +61,7 @@ running_pipeline::running_pipeline(client& c, const pipeline& commands, pipeline
 }
 
 running_pipeline::~running_pipeline() {
-    std::unique_lock lock{state_->of.engine->mutex()};
+    auto lock = io::locked(state_->of.engine->mutex());
     if (!state_->has_waited) state_->wait(lock);
 }
 

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <utility>
 
+#include "io/mutex.hpp"
 #include "io/transfer.hpp"
 
 namespace valkeyxx::clients {
@@ -21,7 +22,7 @@ class unlocked_write {
         held.unlock();
         result_ = write();
         in_progress_.unlock();
-        held.lock();
+        io::lock(held);
     }
     /// For other threads: returns when the system call has ended.
     void wait() noexcept { const std::lock_guard ended{in_progress_}; }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "io/context.hpp"
+#include "io/mutex.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 [[gnu::noinline]] void wake_unlocked(std::unique_lock<std::mutex>& lock, io::wake_group::call& threads) {
     lock.unlock();
     threads.wake();
-    lock.lock();
+    io::lock_again(lock);
 }
 
 }  // namespace
@@ -104,7 +105,7 @@ bool leader_follower::sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::t
     together_ = std::max(together_, sleepers_.size());
     lock.unlock();
     if (w.wake_.wait_until(deadline) == io::event::news::done) return true;
-    lock.lock();
+    io::lock_again(lock);
     end_sleep(w);
     if (!w.called_) return false;
     // The reply arrived at the deadline. `w` must exist until the other thread has woken it.
@@ -128,7 +129,7 @@ void leader_follower::drive(std::unique_lock<std::mutex>& lock, waiter& w, io::t
     lock.unlock();
     engine_.loop().run_one_until(deadline);
     if (!wakes.empty()) wakes.wake();
-    lock.lock();
+    io::lock_again(lock);
     driver_ = nullptr;
     if (has_thread()) driver_left_.set(io::event::news::done);
 }

@@ -28,6 +28,7 @@
 #include "io/context.hpp"
 #include "io/event.hpp"
 #include "io/limited_yield.hpp"
+#include "io/mutex.hpp"
 #include "io/socket_watch.hpp"
 #include "io/thread.hpp"
 #include "io/thread_id.hpp"
@@ -82,7 +83,7 @@ class leader_follower final : private completion {
     /// Returns true when `w` is finished, or false when the deadline has passed or the wait was cancelled.
     bool wait(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
         const bool done = wait_and_leave(lock, w, deadline);
-        if (!lock.owns_lock()) lock.lock();
+        if (!lock.owns_lock()) io::lock_again(lock);
         return done;
     }
     /// Like wait(), for a caller that does not need the lock afterwards: if `w` is finished, the lock may be released.

@@ -1,4 +1,5 @@
-// sleep() and wake() with a futex.
+// How threads wait: sleep() and wake() with a futex.
+#include <pthread.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -50,6 +51,14 @@ class thread_number {
 };
 constinit std::array<std::atomic<std::uint32_t>, 32> thread_number::taken{};
 
+timespec timespec_of(std::chrono::nanoseconds time) noexcept {
+    const auto whole = std::chrono::floor<std::chrono::seconds>(time);
+    timespec parts{};
+    parts.tv_sec = whole.count();
+    parts.tv_nsec = (time - whole).count();
+    return parts;
+}
+
 }  // namespace
 
 std::uint32_t number_of_thread() noexcept {
@@ -67,13 +76,7 @@ std::uint32_t number_of_thread() noexcept {
 // The futex and steady_clock both use CLOCK_MONOTONIC.
 bool sleep(const std::atomic<std::uint32_t>& word, std::uint32_t expected, std::uint32_t bits,
            const std::chrono::steady_clock::time_point* deadline) noexcept {
-    using namespace std::chrono;
-    timespec until{};
-    if (deadline != nullptr) {
-        const auto whole = floor<seconds>(deadline->time_since_epoch());
-        until.tv_sec = whole.count();
-        until.tv_nsec = duration_cast<nanoseconds>(deadline->time_since_epoch() - whole).count();
-    }
+    const timespec until = deadline != nullptr ? timespec_of(deadline->time_since_epoch()) : timespec{};
     const long failed = ::syscall(SYS_futex, &word, private_wait_bitset, expected,
                                   deadline != nullptr ? &until : nullptr, nullptr, bits);
     return failed == 0 || errno != ETIMEDOUT;
@@ -81,6 +84,12 @@ bool sleep(const std::atomic<std::uint32_t>& word, std::uint32_t expected, std::
 
 void wake(const void* word, std::uint32_t bits) noexcept {
     ::syscall(SYS_futex, word, private_wake_bitset, INT_MAX, nullptr, nullptr, bits);
+}
+
+// musl has no such function for the steady clock. If the time is set back, one wait only lasts as long as in lock().
+bool try_lock_for(std::mutex& m, std::chrono::milliseconds time) noexcept {
+    const timespec until = timespec_of(std::chrono::system_clock::now().time_since_epoch() + time);
+    return ::pthread_mutex_timedlock(m.native_handle(), &until) == 0;
 }
 
 }  // namespace valkeyxx::io::system

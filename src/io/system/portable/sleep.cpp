@@ -87,4 +87,9 @@ void wake(const void* word, std::uint32_t bits) noexcept {
     }
 }
 
+bool try_lock_for(std::mutex& m, std::chrono::milliseconds /*time*/) noexcept {
+    m.lock();
+    return true;
+}
+
 }  // namespace valkeyxx::io::system
