@@ -42,7 +42,7 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
         if (reads) {
             reads_directly = read(lock, *own, wakes);
         } else if (!sleeps) {
-            drive(lock, w, w.next_check(deadline), wakes);
+            drive(lock, w, w.next_check(deadline));
         } else if (sleep(lock, w, w.next_check(deadline))) {
             return true;
         }
@@ -50,8 +50,8 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
         const auto now = io::clock::now();
         if (w.cancelled_ != nullptr && w.cancelled_()) break;
         if (now >= deadline) [[unlikely]] {
-            if (!wakes.empty()) wake_unlocked(lock, wakes);
-            if (!w.done_ && look_last_time(lock, w, now, deadline)) return true;
+            wakes.wake();
+            if (look_last_time(lock, w, now, deadline)) return true;
             break;
         }
         overdue = engine_.has_due(now);
@@ -59,10 +59,7 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
     if (!sleepers_.empty()) pass_on(wakes);
     if (load_.has_sample() && !has_thread()) [[unlikely]]
         begin_thread_if_needed();
-    if (!w.done_) {
-        if (!wakes.empty()) wake_unlocked(lock, wakes);
-        return w.done_;
-    }
+    if (!w.done_) return false;
     if (!wakes.empty()) lock.unlock();
     return true;
 }
@@ -121,14 +118,11 @@ bool leader_follower::sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::t
     return true;
 }
 
-void leader_follower::drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline,
-                            io::wake_group::call& wakes) {
+void leader_follower::drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
     driver_ = &w;
-    wakes_of_driver_ = &wakes;
     driving_thread_ = io::this_thread_id();
     lock.unlock();
     engine_.loop().run_one_until(deadline);
-    if (!wakes.empty()) wakes.wake();
     io::lock_again(lock);
     driver_ = nullptr;
     if (has_thread()) driver_left_.set(io::event::news::done);
@@ -147,9 +141,7 @@ void leader_follower::finish(waiter& w) noexcept {
         if (called_.empty() && !reads_replies_) engine_.defer(*this);
         (reads_replies_ ? answered_ : called_).push_back(w);
     } else if (sleeps) {
-        const bool drives = driver_ != nullptr && driving_thread_ == io::this_thread_id();
-        io::wake_group::call* const later = drives ? wakes_of_driver_ : wakes_of_reader_;
-        later != nullptr ? later->add(w.wake_) : w.wake_.set(io::event::news::done);
+        wakes_of_reader_ != nullptr ? wakes_of_reader_->add(w.wake_) : w.wake_.set(io::event::news::done);
     } else if (&w == driver_ && driving_thread_ != io::this_thread_id()) {
         // Another thread has received the reply for the driver, which sleeps in the event loop. Only an event wakes it
         // there.

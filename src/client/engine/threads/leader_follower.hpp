@@ -137,7 +137,7 @@ class leader_follower final : private completion {
     // False: it was not asleep.
     bool end_sleep(waiter& w) noexcept;
     bool look_last_time(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point now, io::time_point deadline);
-    void drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline, io::wake_group::call& wakes);
+    void drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
     void count_meeting(const connection& own) noexcept;
     bool read(std::unique_lock<std::mutex>& lock, connection& own, io::wake_group::call& wakes);
     void pass_on(io::wake_group::call& wakes, const connection* own = nullptr) noexcept;
@@ -160,7 +160,6 @@ class leader_follower final : private completion {
     io::wake_group group_;
     io::wake_group::call* wakes_of_reader_ = nullptr;  // of a thread that processes what it has read directly
     waiter* driver_ = nullptr;
-    io::wake_group::call* wakes_of_driver_ = nullptr;  // while there is one; only its own thread uses them
     io::thread_id driving_thread_{};
     io::event driver_left_;
     int guests_ = 0;
