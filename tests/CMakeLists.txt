@@ -152,7 +152,7 @@ endif()
 # world stand in for those of src/ with the same names, so a sanitizer would check little of the library.
 valkeyxx_is_chosen(hand_over)
 if(is_chosen AND LINUX AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-  add_executable(unit_hand_over hand_over/hand_over_test.cpp hand_over/schedule.cpp simulation/io/mutex.cpp
+  add_executable(unit_hand_over hand_over/hand_over_test.cpp hand_over/schedule.cpp
     ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower.cpp
     ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower_thread.cpp)
   target_include_directories(unit_hand_over PRIVATE hand_over ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/include)

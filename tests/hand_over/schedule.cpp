@@ -8,6 +8,8 @@
 #include <memory>
 #include <utility>
 
+#include "io/mutex.hpp"
+
 namespace valkeyxx::model {
 namespace {
 
@@ -141,3 +143,8 @@ void schedule::fail(const std::string& why) const {
 }
 
 }  // namespace valkeyxx::model
+
+// In the place of src/io/mutex.cpp: only one thread runs at a time.
+void valkeyxx::io::wait_for_mutex(std::mutex& m) noexcept {
+    m.lock();
+}
