@@ -17,8 +17,8 @@ std::function<endpoint(const endpoint&)> catching(std::function<endpoint(const e
     };
 }
 
-std::function<std::chrono::milliseconds(int)> catching(std::function<std::chrono::milliseconds(int)> pause,
-                                                       std::chrono::milliseconds otherwise, exception_count thrown) {
+std::function<time_span(int)> catching(std::function<time_span(int)> pause, time_span otherwise,
+                                       exception_count thrown) {
     if (!pause) return nullptr;
     return [pause = std::move(pause), otherwise, thrown = std::move(thrown)](int retry) {
         try {

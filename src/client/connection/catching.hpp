@@ -3,12 +3,12 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
 
 #include <valkeyxx/endpoint.hpp>
+#include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::clients {
 
@@ -19,7 +19,7 @@ std::function<endpoint(const endpoint&)> catching(std::function<endpoint(const e
                                                   exception_count thrown);
 
 /// Returns `otherwise` if `pause` throws. Empty if `pause` is empty.
-std::function<std::chrono::milliseconds(int)> catching(std::function<std::chrono::milliseconds(int)> pause,
-                                                       std::chrono::milliseconds otherwise, exception_count thrown);
+std::function<time_span(int)> catching(std::function<time_span(int)> pause, time_span otherwise,
+                                       exception_count thrown);
 
 }  // namespace valkeyxx::clients

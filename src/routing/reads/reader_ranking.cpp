@@ -7,7 +7,7 @@
 namespace valkeyxx::routing {
 namespace {
 
-using time_span = std::chrono::steady_clock::duration;
+using latency_span = std::chrono::steady_clock::duration;
 
 // A node is slower than another one if it takes so many times as long, plus a margin. That of a replica against the
 // primary is wide: the primary is the one node whose overload no other can make up for.
@@ -18,23 +18,23 @@ constexpr std::chrono::milliseconds margin_to_primary{100};
 // A replica is left out when it lags so much more than another one, until it has caught up to half of that.
 constexpr std::chrono::milliseconds far_behind{2000};
 
-void lower(std::optional<time_span>& least, std::optional<time_span> one) noexcept {
+void lower(std::optional<latency_span>& least, std::optional<latency_span> one) noexcept {
     if (one && (!least || *one < *least)) least = one;
 }
 
-bool is_slower(const latency_floor& own, std::optional<time_span> other, time_span margin) noexcept {
+bool is_slower(const latency_floor& own, std::optional<latency_span> other, latency_span margin) noexcept {
     const auto latency = own.value();
     return other && latency && own.is_settled() && *latency > *other * slower_factor + margin;
 }
 
-std::optional<time_span> latency_to_compare(const router& routes, node_id node) noexcept {
+std::optional<latency_span> latency_to_compare(const router& routes, node_id node) noexcept {
     const node_status& status = routes.status(node);
     const bool is_alternative = can_answer_reads(status) && !status.limit().is_overloaded();
     return is_alternative ? routes.reads_of(node).latency.value() : std::nullopt;
 }
 
 void compare_latencies(router& routes, node_id head) noexcept {
-    std::optional<time_span> of_replicas;
+    std::optional<latency_span> of_replicas;
     for (const node_id replica : routes.replicas_of(head)) {
         // One that is behind is no alternative, and its short latency would keep all the others out.
         if (!routes.reads_of(replica).is_behind) lower(of_replicas, latency_to_compare(routes, replica));
@@ -51,7 +51,7 @@ void compare_latencies(router& routes, node_id head) noexcept {
 }
 
 void compare_lags(router& routes, node_id head) noexcept {
-    std::optional<time_span> least;
+    std::optional<latency_span> least;
     for (const node_id replica : routes.replicas_of(head)) {
         if (can_answer_reads(routes.status(replica))) lower(least, routes.reads_of(replica).progress.lag());
     }

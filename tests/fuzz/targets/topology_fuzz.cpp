@@ -52,7 +52,8 @@ void read_nodes(reply_view reply, bool from_replicas) {
     require(look.find(look.id) != nullptr, "a node knows itself");
     const auto first = look.leaving.next(0);
     if (first == slot_count) return;
-    require(look.leaving_to(look.target_of(first)).has(first), "a migrating slot leaves to its target");
+    const std::string target = look.target_of(first);  // empty if two nodes have its ID
+    require(target.empty() || look.leaving_to(target).has(first), "a migrating slot leaves to its target");
 }
 
 }  // namespace

@@ -89,7 +89,7 @@ TEST_F(key_files, given_as_text_in_place_of_a_path_are_not_shown) {
 
 TEST_F(key_files, that_were_changed_on_their_way_get_a_reason) {
     const std::string with_key = "vk exec --cacert $CA --cert $CERT --key ";
-    EXPECT_THAT(shell(with_key + "<(sed 's/^/  /' $KEY) PING").out, HasSubstr("PONG"));
+    EXPECT_THAT(shell(with_key + "<(sed 's/^/  /' $KEY) --password-file <(echo hush) PING").out, HasSubstr("PONG"));
     EXPECT_THAT(shell(with_key + "<(echo $(cat $KEY)) PING").err, HasSubstr("it is all on one line"));
     EXPECT_THAT(shell(with_key + R"sh(<(printf '"%s"' "$(cat $KEY)") PING)sh").err, HasSubstr("it is in quotes"));
     EXPECT_THAT(shell("VALKEYCLI_AUTH=$'hush\\n' vk exec --cacert $CA PING").err, HasSubstr("ends in a line end"));
