@@ -8,7 +8,7 @@
 
 namespace valkeyxx::io {
 
-/// Locks a mutex that another thread has just held.
+/// The slow path of lock(), after try_lock() has failed.
 void wait_for_mutex(std::mutex& m) noexcept;
 
 [[gnu::always_inline]] inline void lock(std::mutex& m) noexcept {

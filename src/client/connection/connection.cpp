@@ -464,12 +464,11 @@ std::string connection::why_not_ready() const {
 
 // The node has not failed, and the requests stay.
 bool connection::dial_with_more_room(routing::shortage what) noexcept {
-    if (!routing::may_yield(what, yields_)) return false;
+    if (what == routing::shortage::none) return false;
     const auto self = shared_from_this();
     const auto before = generation();
     if (!context_.exclusive_listener().make_room(node_, what)) return false;
     if (before != generation()) return true;
-    ++yields_;
     while (!mux_.empty()) mux_.match();
     dial_again();
     return true;
@@ -489,7 +488,6 @@ void connection::refused(const error& why) {
 void connection::became_ready() {
     assert(state_ == state::dialling);
     has_ignored_refusal_ = false;
-    yields_ = 0;
     if (handshake_.finds_cluster() && context_.node_listener().met_cluster(*this)) return;
     state_ = state::ready;
     timer_queue::remove(*this);
@@ -642,7 +640,6 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         return;
     }
     const auto self = shared_from_this();
-    yields_ = 0;
     out_.count_written();
     track_plain();
     const auto now = io::clock::now();

@@ -638,7 +638,6 @@ class connection final : public std::enable_shared_from_this<connection>,
     io::time_point used_at_{};
     std::uint64_t after_given_up_write_ = 0;  // a position
     std::uint64_t number_in_pool_ = 0;
-    std::size_t yields_ = 0;  // idle connections that were closed for the current attempt to connect
     endpoint at_;
     routing::node_id node_;
     state state_ = state::idle;

@@ -157,10 +157,10 @@ tls_progress tls_layer::refusal(std::error_code failure) {
     const bool asked = (static_cast<unsigned>(SSL_get_verify_mode(session_.get())) & SSL_VERIFY_PEER) != 0;
     if (const auto verdict = SSL_get_verify_result(session_.get()); asked && verdict != X509_V_OK) {
         const bool misnamed = verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
-        const bool is_unknown = verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
-                                verdict == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE ||
-                                verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN ||
-                                verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
+        const bool is_unknown =
+            verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
+            verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT || verdict == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE ||
+            verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
         std::string more = misnamed ? advice_on_name(name_, has_server_name_) : "";
         if (is_unknown && !bundle_flaw_.empty()) more = "; " + bundle_flaw_;
         return {.problem = std::string{"the server's certificate is refused: "} +

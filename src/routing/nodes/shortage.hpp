@@ -5,6 +5,7 @@
 // other.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -28,11 +29,28 @@ enum class shortage : std::uint8_t {
 /// @param failure  of the socket during that handshake; none if TLS itself has failed, as for a certificate
 [[nodiscard]] shortage shortage_in_tls(std::error_code failure) noexcept;
 
-/// A proxy may refuse all new connections while the open ones work. So only a few are given up for one at a server.
-/// @param yields  idle connections that have already been closed in vain for this one
-[[nodiscard]] constexpr bool may_yield(shortage what, std::size_t yields) noexcept {
-    return what == shortage::descriptors || (what == shortage::clients && yields < 3);
-}
+/// For one server. A proxy may refuse all new connections while the open ones work, so only a few of them are given up
+/// until a new one has succeeded. After that, one more is tried now and then.
+class yield_limit {
+  public:
+    using time_point = std::chrono::steady_clock::time_point;
+
+    /// True: an idle connection may be closed now, and has been counted.
+    [[nodiscard]] bool take(time_point now) noexcept {
+        if (in_vain_ >= at_once && now < last_ + pause) return false;
+        ++in_vain_;
+        last_ = now;
+        return true;
+    }
+    void connected() noexcept { in_vain_ = 0; }
+
+  private:
+    static constexpr std::size_t at_once = 3;
+    static constexpr std::chrono::seconds pause{1};
+
+    std::size_t in_vain_ = 0;
+    time_point last_{};
+};
 
 /// False: it only helps to close a connection to the same node.
 [[nodiscard]] constexpr bool is_relieved_at_any_node(shortage what) noexcept {

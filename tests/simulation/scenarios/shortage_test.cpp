@@ -50,14 +50,18 @@ SCENARIO(shortage, at_a_server_closes_only_an_idle_connection_to_that_one) {
 }
 
 SCENARIO(shortage, at_a_server_that_takes_no_new_connection_leaves_most_idle_ones_open) {
-    either_client c{synchronous, settings};
+    either_client c{synchronous, servers.settings("command_timeout=300ms")};  // with retries
     EXPECT_EQ(ending_of(call(c, get("b"))), "ok");
     pop_in_burst(c);
     servers.primary(0).connections.close_oldest();
     pass(1s);
     servers.primary(0).node().most_clients = 1;
-    EXPECT_NE(ending_of(call(c, get("b"))), "ok");
+    for (int i = 0; i < 2; ++i) EXPECT_NE(ending_of(call(c, get("b"))), "ok");
     EXPECT_EQ(servers.primary(0).connections.open(), idle - 3);
+
+    fill(servers.primary(0));
+    pass(1s);
+    EXPECT_EQ(ending_of(call(c, get("b"))), "ok");
 }
 
 SCENARIO(shortage, leaves_the_connections_of_sessions_and_of_pops_alone) {

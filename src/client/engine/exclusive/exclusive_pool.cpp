@@ -369,6 +369,7 @@ exclusive_pool::member* exclusive_pool::least_needed(routing::node_id node, rout
 bool exclusive_pool::make_room(routing::node_id node, routing::shortage what) noexcept {
     member* const spare = least_needed(node, what);
     if (spare == nullptr) return false;
+    if (what == routing::shortage::clients && !pool_of(*spare->on).yields.take(io::clock::now())) return false;
     close_member(*spare, "the connection was idle, and another one needed its place");
     return true;
 }
@@ -448,10 +449,13 @@ void exclusive_pool::connect_over(routing::node_id node) noexcept {
     if (engine_.closed()) return;
     for (const bool reading : {false, true}) {
         const auto found = pools_.find(node_connections::place_of(node, reading));
-        if (found == pools_.end() || found->second.queue.empty()) continue;
+        if (found == pools_.end()) continue;
         const auto& d = engine_.dialling_of(node);
+        if (!d.failing()) found->second.yields.connected();
+        if (found->second.queue.empty()) continue;
         if (d.failing() && d.too_early(io::clock::now())) {
-            // While another attempt is under way, most return to the queue. So they do not leave it at each failure.
+            // While another attempt is under way, most would only return to the queue. So they are then sent back at
+            // most once in `suspect_after`.
             const auto now = io::clock::now();
             if (d.under_way() && now < found->second.next_return) continue;
             found->second.next_return = now + engine_.settings().suspect_after;

@@ -146,6 +146,7 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
         std::uint64_t losses = 0;      // calls of check_idle()
         io::time_point next_check{};   // before it, check_idle() sends no PING
         io::time_point next_return{};  // see connect_over()
+        routing::yield_limit yields;
 
         /// nullptr: the connection has left.
         [[nodiscard]] member* find(const connection& c) noexcept;

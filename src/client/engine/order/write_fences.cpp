@@ -21,7 +21,9 @@ constexpr std::chrono::milliseconds between_fence_checks{100};
 // TCP has given up a closed connection long before.
 constexpr std::chrono::minutes longest_fence{30};
 constexpr std::chrono::minutes between_sweeps{1};
-constexpr std::size_t most_woken_at_once = 128;  // requests, between two checks
+// Between two checks, the requests behind fences are woken so often, and after that until so many have been woken.
+constexpr std::size_t usual_wakes = 4;
+constexpr std::size_t most_woken = 128;
 constexpr const char* is_not_identified =
     "the server's answer does not identify the connection; behind NAT or a load balancer, that needs the right to INFO";
 
@@ -106,10 +108,10 @@ void write_fences::count(const fence& f, bool is_added) noexcept {
 // next check.
 void write_fences::wake_waiting() noexcept {
     if (const auto now = io::clock::now(); now >= woken_until_) {
-        woken_ = 0;
+        wakes_ = woken_ = 0;
         woken_until_ = now + between_fence_checks;
     }
-    if (woken_ < most_woken_at_once) {
+    if (++wakes_ <= usual_wakes || woken_ < most_woken) {
         woken_ += engine_.order().wake_line(retry_queue::fence);
     } else {
         owes_wake_ = true;
@@ -383,7 +385,7 @@ void write_fences::told(routing::node_id node, const result<reply_view>& answer)
     }
     if (outcome == routing::query_outcome::busy) {
         at.is_busy = true;
-        return engine_.timers().add(*this, io::clock::now() + between_fence_checks);
+        return look_soon();
     }
     // After a change of the password, only open connections work.
     if (outcome == routing::query_outcome::shut_out && !had_failed && engine_.nodes().answers(node))
@@ -420,7 +422,7 @@ void write_fences::conclude(routing::node_id node, const result<reply_view>& ans
         }
     }
     if (!to_close.empty()) return kill(at, to_close);
-    // The requests that wait may not come back before the next check.
+    // If their wake was postponed, no request asks about the remaining fences.
     if (at.closed != 0 && engine_.order().retries().holds_for(retry_queue::fence)) return ask_next(node);
     connection* const on = at.query->wire.on;
     if (on == nullptr || !on->is_for_probes() || !on->ready()) return;

@@ -135,7 +135,8 @@ class write_fences final : private timed {
     std::map<std::uint64_t, position> shared_;  // those in that state, by number: a few for each node
     std::uint64_t fences_made_ = 0;
     io::time_point next_sweep_{};  // for those that are too old
-    // For wake_waiting(): so many requests have been woken in the period that ends then.
+    // For wake_waiting(): its calls, and the requests that it has woken, in the period that ends then.
+    std::size_t wakes_ = 0;
     std::size_t woken_ = 0;
     io::time_point woken_until_{};
     bool owes_wake_ = false;
