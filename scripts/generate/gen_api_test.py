@@ -225,7 +225,8 @@ class RealHeaders(InFolder):
     def names_by_doxygen(self):
         folders = " ".join(f'"{folder}"' for folder in public.include_folders(gen_api.ROOT))
         settings = (f"INPUT = {folders}\nRECURSIVE = YES\nEXTRACT_ALL = YES\nGENERATE_XML = YES\n"
-                    "XML_PROGRAMLISTING = NO\nGENERATE_HTML = NO\nGENERATE_LATEX = NO\n")
+                    "XML_PROGRAMLISTING = NO\nGENERATE_HTML = NO\nGENERATE_LATEX = NO\n"
+                    f"EXCLUDE_PATTERNS = {' '.join('*/' + path for path in public.REFUSALS)}\n")
         subprocess.run(["doxygen", "-"], input=settings, text=True, cwd=self.root, check=True, capture_output=True)
         for compound in ElementTree.parse(self.root / "xml/index.xml").findall("compound"):
             scope = compound.findtext("name")
@@ -241,7 +242,8 @@ class RealHeaders(InFolder):
             yield from self.names_by_reader(each.members, name if each.name else scope)
 
     def test_reader_finds_each_name_that_doxygen_finds(self):
-        files = [file for folder in public.include_folders(gen_api.ROOT) for file in folder.rglob("*.hpp")]
+        files = [file for folder in public.include_folders(gen_api.ROOT) for file in folder.rglob("*.hpp")
+                 if file.relative_to(folder).as_posix() not in public.REFUSALS]
         found = {name for file in files
                  for name in self.names_by_reader(header_reader.read(file.read_text()), "")}
         expected = {(scope, name) for scope, name in self.names_by_doxygen()
