@@ -89,6 +89,11 @@ class Finding:
         return not self.file or "[clang-diagnostic-error]" in self.text
 
 
+def compiler_beside_its_settings() -> str:
+    """The scanner follows no link, and so would miss the file beside the compiler that chooses its standard library."""
+    return str(pathlib.Path(shutil.which(COMPILER) or COMPILER).resolve().with_name("clang++"))
+
+
 def rules_for(name: str) -> pathlib.Path:
     return ROOT / ("tests/.clang-tidy" if name.startswith("tests/") else ".clang-tidy")
 
@@ -155,7 +160,7 @@ def scan(units: list[Unit], folder: str) -> None:
     sources = {source_of([unit], folder): unit for unit in units}
     commands = pathlib.Path(folder, "scan.json")
     commands.write_text(json.dumps([{"directory": folder, "file": source,
-                                     "arguments": [shutil.which(COMPILER), *unit.options, "-c", source]}
+                                     "arguments": [compiler_beside_its_settings(), *unit.options, "-c", source]}
                                     for source, unit in sources.items()]))
     run = subprocess.run([SCANNER, f"-compilation-database={commands}", "-j", str(JOBS)],
                          capture_output=True, text=True)
