@@ -138,9 +138,9 @@ class upper_limit : public exact<T> {
 
 }  // namespace valkeyxx
 
-#if defined(__cpp_lib_format)
+// NOLINTBEGIN(bugprone-std-namespace-modification): the standard allows it for a type of the program
 template <class T, class Char>
 struct std::formatter<valkeyxx::exact<T>, Char> : std::formatter<T, Char> {};
 template <class T, class Char>
 struct std::formatter<valkeyxx::upper_limit<T>, Char> : std::formatter<T, Char> {};
-#endif
+// NOLINTEND(bugprone-std-namespace-modification)

@@ -37,7 +37,7 @@ FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "t
 # Units whose names are known to collide with those of others.
 ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compile/coming_from/",
          "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp", "bench/replicas.cpp",
-         "tests/compatibility/", "tests/integration/replicas/")
+         "tests/compatibility/", "tests/integration/replicas/", "src/io/call_stack.hpp")
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
 PLAIN_OPTIONS = ["-std=c++23", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]

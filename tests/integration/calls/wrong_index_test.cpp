@@ -47,8 +47,7 @@ TEST(wrong_index, of_a_pipeline) {
 }
 
 template <class List>
-class handles : public ::testing::Test {
-  protected:
+struct handles : ::testing::Test {
     client c{fresh<local_server>().url(patient)};
 
     static void expect_refused(const pipeline_result& done, pipeline::handle<std::string> other) {

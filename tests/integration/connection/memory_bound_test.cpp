@@ -55,7 +55,7 @@ void expect_bound(const std::string& options, std::size_t value_size, const way_
     async_client c{loop, settings};
     std::size_t ended = 0;
     call(loop, c, raw("SET", "k", "v"), ended);
-    while (ended == 0) loop.run_one();
+    while (ended == 0) loop.run_one();  // NOLINT(bugprone-infinite-loop): the callbacks count
 
     server.pause();
     const std::string value(value_size, 'x');
@@ -78,7 +78,7 @@ void expect_bound(const std::string& options, std::size_t value_size, const way_
     EXPECT_EQ(ended, 1U) << "all are unfinished";
     EXPECT_LE(taken, (for_each_byte * bytes) + (for_each_command * commands)) << value_size << " bytes " << options;
     c.close();
-    while (ended <= commands) loop.run_one();
+    while (ended <= commands) loop.run_one();  // NOLINT(bugprone-infinite-loop): as above
     server.resume();
 }
 
