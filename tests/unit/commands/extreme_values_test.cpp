@@ -292,7 +292,7 @@ std::vector<Number> extremes() {
         const std::uint64_t power = std::uint64_t{1} << bit;
         for (const std::uint64_t n : {power - 1, power, power + 1, power + dice.below(power)}) {
             all.push_back(static_cast<Number>(n));
-            all.push_back(Number{0} - static_cast<Number>(n));
+            all.push_back(std::integral<Number> ? static_cast<Number>(0 - n) : Number{0} - static_cast<Number>(n));
             if constexpr (std::floating_point<Number>) all.push_back(static_cast<Number>(n) + 0.5);
         }
     }
