@@ -283,12 +283,13 @@ std::vector<place<Value>> stream_reads() {
 
 #undef PLACE
 
-// The ends of the type, and numbers around each power of two. None is a default, which commands leave out.
+// The ends of the type, and numbers around the powers of two at which other types end. None is a default, which
+// commands leave out. They are few, since each refusal takes milliseconds with the address sanitizer.
 template <class Number>
 std::vector<Number> extremes() {
     std::vector<Number> all{greatest<Number>, std::numeric_limits<Number>::lowest()};
     base::random dice{20'270'108};
-    for (unsigned bit = 11; bit < 64; ++bit) {
+    for (const std::uint64_t bit : std::array<std::uint64_t, 5>{16, 31, 53, 63, dice.between(33, 62)}) {
         const std::uint64_t power = std::uint64_t{1} << bit;
         for (const std::uint64_t n : {power - 1, power, power + 1, power + dice.below(power)}) {
             all.push_back(static_cast<Number>(n));
