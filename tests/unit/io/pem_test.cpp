@@ -4,6 +4,7 @@
 
 #include <regex>
 #include <string>
+#include <vector>
 
 #include "io/tls/pem.hpp"
 
@@ -40,14 +41,18 @@ std::string replaced(const std::string& text, const char* pattern, const char* b
 TEST(pem, is_read_however_it_was_pasted) {
     const std::string two = certificate + certificate;
     const std::string mark = "\xEF\xBB\xBF";
-    for (const std::string& text : {two, replaced(two, "\n", "\r\n"), replaced(two, "\n", "  \n\t"),
-                                    certificate + "ca: |\n    " + replaced(certificate, "\n", "\n    "),
-                                    mark + certificate + "Issuer: us\n" + mark + certificate,
-                                    replaced(two, "-\n-", "--"), replaced(two, "-\n-", "-\xEF\xBB\xBF-"), two + '\0',
-                                    "Ours\n-----------\n" + certificate + key + block("EC PARAMETERS") + certificate,
-                                    two + replaced(certificate, ".+", "# $&")}) {
-        EXPECT_EQ(read(text), two) << text;
-    }
+    const std::vector<std::string> pasted{
+        two,
+        replaced(two, "\n", "\r\n"),
+        replaced(two, "\n", "  \n\t"),
+        certificate + "ca: |\n    " + replaced(certificate, "\n", "\n    "),
+        mark + certificate + "Issuer: us\n" + mark + certificate,
+        replaced(two, "-\n-", "--"),
+        replaced(two, "-\n-", "-\xEF\xBB\xBF-"),
+        two + '\0',
+        "Ours\n-----------\n" + certificate + key + block("EC PARAMETERS") + certificate,
+        two + replaced(certificate, ".+", "# $&")};
+    for (const std::string& text : pasted) EXPECT_EQ(read(text), two) << text;
     EXPECT_EQ(read(block("TRUSTED CERTIFICATE")), block("TRUSTED CERTIFICATE"));
 }
 
