@@ -7,7 +7,6 @@
 #include <valkeyxx/testing/deployment.hpp>
 
 #include "demo/narrator.hpp"
-#include "demo/redirect_log.hpp"
 #include "demo/traces.hpp"
 
 namespace valkeyxx::demo {
@@ -21,8 +20,8 @@ void find_topology(narrator& out, const std::string& seed, cluster& client);
 /// Keys spread over all shards, written and read by the synchronous client, by callbacks and by coroutines.
 void spread_keys(narrator& out, const std::string& seed, cluster& client);
 
-/// A slot moves behind the client's back; the next command heals the client's map. `redirects` watches `client`.
-void heal_stale_map(narrator& out, testing::deployment& servers, cluster& client, redirect_log& redirects);
+/// A slot moves behind the client's back; the next command heals the client's map.
+void heal_stale_map(narrator& out, testing::deployment& servers, const std::string& seed);
 
 /// Transfers by several threads, while their connections are cut.
 void move_money_once(narrator& out, testing::deployment& servers, const std::string& seed);

@@ -1,5 +1,6 @@
 // Chapter: a primary dies under load, while its replica lags.
 #include <algorithm>
+#include <map>
 
 #include "demo/audit.hpp"
 #include "demo/chapters.hpp"
@@ -112,14 +113,16 @@ void survive_failover(narrator& out, testing::deployment& servers, const std::st
     plain.stop();
     safe.stop();
 
-    const auto after = [&](clock::time_point when) { return "+" + to_text(when - t.stall); };
-    out.table({{"time", "event"},
-               {"+0.00 s", "the replica of " + address.text() + " gets no more writes"},
-               {after(t.kill), "SIGKILL to " + address.text() + ", a primary and the clients' only seed"},
-               {after(t.promoted), "the nodes report that " + successor.text() + " has replaced it"},
-               {after(first_plain.ended), "the plain client writes to its slots again"},
-               {after(t.restart), "the old primary is started again, and becomes the replica"},
-               {after(first_safe.ended), "the safe client writes to its slots again: it has waited for a replica"}});
+    const std::multimap<clock::time_point, std::string> events{
+        {t.kill, "SIGKILL to " + address.text() + ", a primary and the clients' only seed"},
+        {t.promoted, "the nodes report that " + successor.text() + " has replaced it"},
+        {first_plain.ended, "the plain client writes to its slots again"},
+        {t.restart, "the old primary is started again, and becomes the replica"},
+        {first_safe.ended, "the safe client writes to its slots again: it has waited for a replica"}};
+    std::vector<std::vector<std::string>> rows{
+        {"time", "event"}, {"+0.00 s", "the replica of " + address.text() + " gets no more writes"}};
+    for (const auto& [when, what] : events) rows.push_back({"+" + to_text(when - t.stall), what});
+    out.table(rows);
     tell_problems(out, plain);
     tell_problems(out, safe);
 

@@ -3,7 +3,6 @@
 #include <cstdlib>
 #include <exception>
 #include <iostream>
-#include <memory>
 #include <string>
 
 #include "demo/chapters.hpp"
@@ -18,17 +17,15 @@ using demo::narrator;
 
 void tell_story(narrator& out, testing::deployment& servers) {
     const auto seed = "valkey://" + servers.primary_of(demo::key_at_seed).text();
-    const auto redirects = std::make_shared<demo::redirect_log>();
     auto settings = parse_url(seed).value();
     settings.command_timeout = 10s;
-    settings.watcher = redirects;
     cluster client{settings};
 
     demo::check_interrupt();
     demo::find_topology(out, seed, client);
     demo::spread_keys(out, seed, client);
     demo::check_interrupt();
-    demo::heal_stale_map(out, servers, client, *redirects);
+    demo::heal_stale_map(out, servers, seed);
     demo::check_interrupt();
     demo::move_money_once(out, servers, seed);
     demo::check_interrupt();

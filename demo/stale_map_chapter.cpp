@@ -1,15 +1,26 @@
 // Chapter: a slot moves, and the client does not know yet.
+#include <memory>
+
 #include <valkeyxx/commands/strings.hpp>
 
 #include "demo/chapters.hpp"
+#include "demo/redirect_log.hpp"
 #include "demo/require.hpp"
 
 namespace valkeyxx::demo {
 
 using commands::get;
 
-void heal_stale_map(narrator& out, testing::deployment& servers, cluster& client, redirect_log& redirects) {
+void heal_stale_map(narrator& out, testing::deployment& servers, const std::string& seed) {
     out.chapter("The client corrects an outdated slot map");
+    const auto redirects = std::make_shared<redirect_log>();
+    auto settings = parse_url(seed).value();
+    settings.watcher = redirects;
+    settings.auto_refresh = false;
+    cluster client{settings};
+    client.connect();
+    out.tell("this client has auto_refresh=no, so that it cannot learn of the move before its next command");
+
     const std::string key = "user:1";
     const auto slot = key_slot(key);
     const endpoint from = servers.primary_of(key);
@@ -23,11 +34,11 @@ void heal_stale_map(narrator& out, testing::deployment& servers, cluster& client
     out.tell("the client's map still says " + known.text() + "; now it executes GET " + key);
     require(known == from, "the client's map was not stale");
 
-    redirects.take();
+    redirects->take();
     const auto before = client.statistics();
     require(client.execute(get(key)) == value, "GET gave another value than before the move");
     const auto healed = client.statistics();
-    const auto seen = redirects.take();
+    const auto seen = redirects->take();
     for (const auto& one : seen) {
         out.stress(std::string{"observer: "} + (one.kind == observer::redirect_kind::moved ? "MOVED" : "ASK") +
                    " slot " + std::to_string(one.slot) + " from " + one.from.text() + " to " + one.to.text());
