@@ -46,17 +46,34 @@ std::string excess(std::string_view what, std::size_t count, std::string_view un
 
 }  // namespace
 
-// Parses as many of the values that the innermost aggregate lacks as quick_scalar() can, and counts all but the last
-// one. False: it has parsed none.
-[[gnu::flatten]] bool decoder::quick_scalars() {
+// Parses as many of the values that the innermost aggregate lacks as are usual scalars or pairs of them, such as a
+// member with its score. Counts all but the last one. False: it has parsed none.
+[[gnu::flatten]] bool decoder::quick_values() {
+    constexpr std::string_view pair = "*2\r\n";
     const std::uint32_t missing = open_ == none ? 1 : tape_[open_].at;
     const std::string_view all{bytes_, end_};  // in registers, whatever is written to the tape
+    const auto add = [&](std::size_t from) {
+        const std::size_t after = quick_scalar(all.data(), from, all.size(), tape_.emplace_back());
+        if (after == 0) tape_.pop_back();
+        return after;
+    };
     std::size_t at = at_;
     std::uint32_t parsed = 0;
-    for (node next; parsed != missing; ++parsed) {
-        const std::size_t after = quick_scalar(all.data(), at, all.size(), next);
-        if (after == 0) break;
-        tape_.emplace_back() = next;  // push_back() would need its address, and so keep it in memory
+    for (; parsed != missing; ++parsed) {
+        std::size_t after = add(at);
+        if (after == 0) [[unlikely]] {
+            const bool has_room = depth_ != limits_.max_depth && announced_ + 2 <= limits_.max_elements;
+            if (!has_room || !all.substr(at).starts_with(pair)) break;
+            const std::size_t before = tape_.size();
+            tape_.push_back({.at = 0, .size = 2, .span = 3, .kind = value_kind::array});
+            after = add(at + pair.size());
+            if (after != 0) after = add(after);
+            if (after == 0) {
+                tape_.resize(before);
+                break;
+            }
+            announced_ += 2;
+        }
         at = after;
     }
     at_ = at;
@@ -74,7 +91,7 @@ decoder::status decoder::resume(std::string_view unread) {
 
     for (;;) {
         // An incomplete line is not scanned again from its start.
-        const step outcome = scanned_ == 0 && quick_scalars() ? step::complete : next_value();
+        const step outcome = scanned_ == 0 && quick_values() ? step::complete : next_value();
         if (outcome == step::refused) return status::bad;
         if (outcome == step::incomplete) return status::need_more;
         if (outcome == step::complete && count_complete_value()) break;
@@ -276,7 +293,7 @@ decoder::step decoder::expect(std::size_t from, std::string_view literal) {
 }
 
 decoder::step decoder::add_scalar(value_kind kind, std::size_t from, std::size_t size, std::size_t next) {
-    tape_.push_back(scalar(kind, from, size));
+    set_scalar(tape_.emplace_back(), kind, from, size);
     at_ = next;
     scanned_ = 0;
     return step::complete;

@@ -72,7 +72,7 @@ class decoder {
         node other;  // so that `out` can stay in registers
         const std::size_t size = parse_scalar(unread, other);
         if (size == 0 || other.kind == value_kind::error) return 0;
-        out = other;
+        set_scalar(out, other.kind, other.at, other.size);
         return size;
     }
     /// The nodes of an array with up to nine scalars.
@@ -125,9 +125,13 @@ class decoder {
     static std::size_t quick_null(const char* bytes, std::size_t at, std::size_t end, node& out) noexcept;
     static std::size_t quick_integer(const char* bytes, std::size_t at, std::size_t end, node& out) noexcept;
     static std::size_t quick_real(const char* bytes, std::size_t at, std::size_t end, node& out) noexcept;
-    static node scalar(value_kind kind, std::size_t at, std::size_t size) noexcept {
-        return {
-            .at = static_cast<std::uint32_t>(at), .size = static_cast<std::uint32_t>(size), .span = 1, .kind = kind};
+    // Member by member: GCC would assemble a whole node on the stack, and wait for each store when it reads that.
+    [[gnu::always_inline]] static void set_scalar(node& out, value_kind kind, std::size_t at,
+                                                  std::size_t size) noexcept {
+        out.at = static_cast<std::uint32_t>(at);
+        out.size = static_cast<std::uint32_t>(size);
+        out.span = 1;
+        out.kind = kind;
     }
     static std::size_t skip_digits(const char* bytes, std::size_t at, std::size_t end) noexcept {
         while (at < end && bytes[at] >= '0' && bytes[at] <= '9') ++at;
@@ -137,7 +141,7 @@ class decoder {
 
     status resume(std::string_view unread);
     void begin();
-    bool quick_scalars();
+    bool quick_values();
     bool count_complete_value() noexcept;
 
     step next_value();
@@ -216,7 +220,7 @@ inline std::size_t decoder::parse_short(std::string_view unread, short_reply& ou
             return quick_real(bytes, at + 1, end, out);
         case '_':
             if (!is_line_end(bytes + at + 1)) return 0;
-            out = scalar(value_kind::null, at + 1, 0);
+            set_scalar(out, value_kind::null, at + 1, 0);
             return at + 3;
         default:
             return 0;
@@ -236,7 +240,7 @@ inline std::size_t decoder::parse_short(std::string_view unread, short_reply& ou
     }
     const std::size_t size = body + length + 2;
     if (size > unread.size() || !is_line_end(bytes + body - 2) || !is_line_end(bytes + size - 2)) return 0;
-    out = scalar(value_kind::bulk_string, body, length);
+    set_scalar(out, value_kind::bulk_string, body, length);
     return size;
 }
 
@@ -252,7 +256,7 @@ inline std::size_t decoder::quick_bulk(const char* bytes, std::size_t at, std::s
     if (p - at > 9 || length > limits_.max_bulk_bytes || end - p < length + 4) return 0;
     const std::size_t body = p + 2;
     if (!is_line_end(bytes + p) || !is_line_end(bytes + body + length)) return 0;
-    out = scalar(value_kind::bulk_string, body, length);
+    set_scalar(out, value_kind::bulk_string, body, length);
     return body + length + 2;
 }
 
@@ -260,7 +264,7 @@ inline std::size_t decoder::quick_bulk(const char* bytes, std::size_t at, std::s
 inline std::size_t decoder::quick_null(const char* bytes, std::size_t at, std::size_t end, node& out) noexcept {
     constexpr std::string_view rest = "-1\r\n";
     if (end - at < rest.size() || std::memcmp(bytes + at, rest.data(), rest.size()) != 0) return 0;
-    out = scalar(value_kind::null, at, 0);
+    set_scalar(out, value_kind::null, at, 0);
     return at + rest.size();
 }
 
@@ -272,7 +276,7 @@ inline std::size_t decoder::quick_line(const char* bytes, std::size_t at, std::s
         if (++p == end) return 0;
     }
     if (end - p < 2 || !is_line_end(bytes + p) || p - at > limits_.max_line_bytes) return 0;
-    out = scalar(kind, at, p - at);
+    set_scalar(out, kind, at, p - at);
     return p + 2;
 }
 
@@ -281,7 +285,7 @@ inline std::size_t decoder::quick_integer(const char* bytes, std::size_t at, std
     const std::size_t p = skip_digits(bytes, digits, end);
     // Any integer of up to 18 digits fits into 64 bits.
     if (p == digits || p - digits > 18 || end - p < 2 || !is_line_end(bytes + p)) return 0;
-    out = scalar(value_kind::integer, at, p - at);
+    set_scalar(out, value_kind::integer, at, p - at);
     return p + 2;
 }
 
@@ -292,7 +296,7 @@ inline std::size_t decoder::quick_real(const char* bytes, std::size_t at, std::s
     if (p < end && bytes[p] == '.') p = skip_digits(bytes, p + 1, end);
     // Without an exponent, any number with so few digits is in the range of a double.
     if (p - digits > 24 || end - p < 2 || !is_line_end(bytes + p)) return 0;
-    out = scalar(value_kind::real, at, p - at);
+    set_scalar(out, value_kind::real, at, p - at);
     return p + 2;
 }
 

@@ -68,6 +68,8 @@ inline const std::string samples[] = {
     ">2\r\n*2\r\n$1\r\ns\r\n:1\r\n+OK\r\n",
     "|1\r\n+ttl\r\n:3600\r\n$1\r\nv\r\n",
     "|0\r\n:1\r\n",
+    "*2\r\n:1\r\n_\r\n",
+    "*4\r\n*2\r\n$1\r\na\r\n,1.5\r\n*2\r\n+b\r\n#t\r\n*2\r\n*2\r\n:1\r\n:2\r\n:3\r\n*2\r\n-ERR\r\n$-1\r\n",
     "|1\r\n+a\r\n*2\r\n:1\r\n*1\r\n:2\r\n*2\r\n|1\r\n|1\r\n+in\r\n+in\r\n+k\r\n%1\r\n:1\r\n:2\r\n:7\r\n*1\r\n|2\r\n:"
     "1\r\n:2\r\n:3\r\n"
     ":4\r\n*1\r\n:8\r\n",

@@ -75,6 +75,13 @@ TEST(decoder, short_arrays_are_parsed_without_a_state) {
     }
 }
 
+TEST(decoder, pairs_keep_the_limits) {
+    const std::string_view scores = "*2\r\n*2\r\n$1\r\na\r\n,1.5\r\n*2\r\n$1\r\nb\r\n,2\r\n";
+    EXPECT_EQ(status_of(scores, {.max_depth = 2, .max_elements = 7}), status::ready);
+    EXPECT_EQ(status_of(scores, {.max_depth = 1}), status::bad);
+    EXPECT_EQ(status_of(scores, {.max_elements = 6}), status::bad);
+}
+
 TEST(decoder, short_arrays_keep_the_limits) {
     const std::string_view two = "*2\r\n$2\r\nab\r\n_\r\n";
     EXPECT_EQ(short_size_of(two, {.max_depth = 1, .max_bulk_bytes = 2, .max_elements = 3, .max_reply_bytes = 15}), 15U);
