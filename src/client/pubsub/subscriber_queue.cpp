@@ -469,27 +469,29 @@ void subscriber_queue::hand_over(std::unique_lock<std::mutex>& lock) {
 // --- called by the public classes ------------------------------------------------------------------------------------
 
 std::optional<result<message>> subscriber_queue::take(bool only_messages, channel_handler_ptr& own) {
+    std::optional<result<message>> out;  // the only one that is returned, so that it is not moved
     while (!queue_.empty()) {
-        result<message> out{message{}};
+        message& m = *out.emplace(message{});
         const std::size_t before = queue_.bytes();
         const bool has_new_events = report_gaps(queue_);
-        own = queue_.take(*out);
-        if (out->is_message()) {
+        own = queue_.take(m);
+        if (m.is_message()) {
             patience_.taken(1, before - queue_.bytes());
             gaps_.taken(1);
             has_failed_for_gap_ = has_failed_for_gap_ && own;
         }
-        const bool fails = only_messages && !own && out->queue_was_full && out->what == message_kind::gap &&
+        const bool fails = only_messages && !own && m.queue_was_full && m.what == message_kind::gap &&
                            !std::exchange(has_failed_for_gap_, true);
         if ((queue_.empty() && report_gaps(queue_)) || has_new_events) engine_->flush_soon();  // others may wait
         made_room();
-        if (fails) return result<message>{messages_dropped()};
+        if (fails) out.emplace(messages_dropped());
         // After close(), handlers may still have messages if the client was closed before: these are dropped.
-        if (own ? !own->over() && !stop_ : out->is_message() || !only_messages) return out;
+        if (fails || (own ? !own->over() && !stop_ : m.is_message() || !only_messages)) return out;
         own.reset();
     }
-    if (ended_) return result<message>{*ended_};
-    return std::nullopt;
+    out.reset();
+    if (ended_) out.emplace(*ended_);
+    return out;
 }
 
 void subscriber_queue::made_room() {

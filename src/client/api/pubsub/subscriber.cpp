@@ -275,8 +275,8 @@ std::optional<message> subscriber::take_until(std::chrono::steady_clock::time_po
             return found;
         });
         if (!taken) return std::nullopt;
-        message m = std::move(*taken).value();
-        if (!own) return m;
+        message& m = taken->value();
+        if (!own) return std::move(m);
         queue->call(own->call(), m);
         if (*left == 0 && io::clock::now() >= deadline) return std::nullopt;
         if (*left != 0) --*left;
