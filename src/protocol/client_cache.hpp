@@ -113,6 +113,8 @@ class client_cache {
     void clear() noexcept;
     void forget_key(std::string_view key) noexcept;
     void forget_request(std::string_view request) noexcept;
+    /// Whether no reply is kept or awaited.
+    [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
     /// Whether any reply for the slot is kept or awaited.
     [[nodiscard]] bool knows(std::uint16_t slot) const noexcept { return !(*slots_)[slot].empty(); }
     [[nodiscard]] bool knows_key(std::string_view key) const noexcept { return groups_.contains(key); }

@@ -90,9 +90,7 @@ class driven_client::command_call final : public call, private detail::receiver 
     void start(time_point usual) override {
         clients::engine& e = engine();
         const bool is_staged = first() % 2 == 0 && e.turns().staged().open();  // as if a callback had started it
-        const bool is_staged_script =
-            is_staged && clients::plain_writer::is_usual_script(detail::command_view::of(command_));
-        if (!clients::async_request::suits(command_, *this) && !is_staged_script) {
+        if (!clients::async_request::suits(command_)) {
             if (is_staged) e.turns().staged().close();
             request_ = new (storage_.bytes) clients::async_request{e, *this};
             request_->set_command(command_.bytes(), command_.facts());
@@ -101,8 +99,6 @@ class driven_client::command_call final : public call, private detail::receiver 
             return;
         }
         request_ = &clients::async_request::make_plain(e, command_, *this, storage_);
-        request_->start_clock(command_.options());
-        request_->set_memory(command_.memory());
         if (is_staged) {
             e.turns().staged().add(*request_);
             e.turns().start_staged();

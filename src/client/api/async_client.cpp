@@ -78,23 +78,14 @@ template <class... Ticket>
 
 [[gnu::flatten, gnu::noinline]] void submit_at_once(clients::engine& e, clients::request& r) {
     const clients::engine::call_scope locked{e};
-    e.called(r.wants(clients::demand::own_options) ? e.time_of_call(r) : e.times().now_for(r.deadline()));
+    e.called(r.own().has_limit() ? e.time_of_call(r) : e.times().now_for(r.deadline()));
     e.submit(r);
 }
 
-// For a command that does not suit make_plain() by itself. A script call of a callback is tracked only if its
-// connection lacks the script, and a cached read only if it misses.
+// For a command that does not suit make_plain(). A cached read is tracked only if it misses.
 template <class... Ticket>
 [[gnu::noinline]] void start_other(clients::engine& e, const encoded_command& c, detail::receiver& r,
                                    detail::call_storage& storage, Ticket&... ticket) {
-    if (clients::plain_writer::is_usual_script(detail::command_view::of(c)) && r.decodes_unlocked() &&
-        e.turns().staged().open_here()) {
-        auto& request = clients::async_request::make_plain(e, c, r, storage);
-        request.set_memory(c.memory());
-        request.start_clock(c.options());
-        (request.allow_cancelling(ticket), ...);
-        return e.turns().staged().add(request);
-    }
     if (e.cache() == nullptr || !clients::cache_front::suits(c) || c.options().for_this_call()) {
         return start(e, c, nullptr, false, r, storage, ticket...);
     }
@@ -112,10 +103,9 @@ template <class... Ticket>
 template <class... Ticket>
 [[gnu::always_inline]] inline void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
                                                detail::call_storage& storage, Ticket&... ticket) {
-    if (!clients::async_request::suits(c, r)) [[unlikely]]
+    if (!clients::async_request::suits(c)) [[unlikely]]
         return start_other(e, c, r, storage, ticket...);
     auto& request = clients::async_request::make_plain(e, c, r, storage);
-    request.start_clock(c.options());
     (request.allow_cancelling(ticket), ...);
     if (!e.turns().staged().open_here()) return submit_at_once(e, request);
     e.turns().staged().add(request);

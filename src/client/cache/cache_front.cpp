@@ -61,13 +61,12 @@ const value* cache_front::check_and_find(const encoded_command& c, io::time_poin
 }
 
 void cache_front::submit(request& r, io::time_point now) noexcept try {
-    const value* const reply =
-        unnamed_writes_ == 0 && !writes_.reach(r) ? find_untracked(r.bytes(), r.facts(), now) : nullptr;
-    if (reply == nullptr) return engine_.submit(r);
+    const value* const reply = writes_.reach(r) ? nullptr : find_untracked(r.bytes(), r.facts(), now);
+    if (reply == nullptr) return engine_.submit_tracked(r);
     engine_.turns().note_hit(now);
     r.take_cached(reply->view());
 } catch (const std::bad_alloc&) {
-    engine_.submit(r);
+    engine_.submit_tracked(r);
 }
 
 bool cache_front::answers_request(request& r) {
@@ -96,7 +95,7 @@ bool cache_front::has_order(const request& r) const noexcept {
 
 bool cache_front::answers(request& r) {
     r.order.follows_write = has_order(r) && writes_.reach(r);
-    if (r.order.follows_write || (unnamed_writes_ != 0 && has_order(r))) return false;
+    if (r.order.follows_write) return false;
     const value* const reply = find(r.bytes(), r.facts(), io::clock::now());
     if (reply == nullptr) return false;
     r.route.attempt.reset({});
@@ -112,6 +111,18 @@ bool cache_front::waits_for_same(request& r) {
     return false;
 }
 
+bool cache_front::may_change_replies(const command_facts& write) const noexcept {
+    const reply_cache& cache = *engine_.cache();
+    if (write.route == key_route::slot && !engine_.one_shard()) return cache.knows(write.slot);
+    return !cache.empty() && !routing::goes_to_publisher(write);
+}
+
+// In a cluster, a script stays in its slot, whose replies are dropped when it starts.
+bool cache_front::needs_tracking(const command_facts& write) noexcept {
+    return (!joined_.empty() && joined_.is_reached_by(write)) ||
+           (is_users_script(*write.info) && engine_.one_shard() && may_change_replies(write));
+}
+
 // Cached replies that a write of this client changes are discarded when the write starts, and again when it ends. So
 // later reads do not get the old value. The server's invalidation comes too late for this: after the reply, or on
 // another connection.
@@ -119,22 +130,20 @@ void cache_front::begin_write(request& r) {
     if (has_order(r)) writes_.add(r, engine_.one_shard());
     joined_.before_write(r);
     r.order.has_unnamed_keys = overwrite(r);
-    if (r.order.has_unnamed_keys) ++unnamed_writes_;
     r.at_end.add(on_end::tell_cache);
 }
 
 void cache_front::ended(request& r, const error* why) noexcept {
     if (r.facts().how == handling::cached) return joined_.ended(r, why);
     writes_.remove(r);
-    overwrite(r);
-    if (!r.order.has_unnamed_keys) return;
     r.order.has_unnamed_keys = false;
-    --unnamed_writes_;
+    if (!overwrite(r)) return;
     const bool has_tracked_reply = why == nullptr && r.where() == request::place::in_flight && r.wire.on->tracks();
     engine_.cache()->await_invalidations(io::clock::now(), has_tracked_reply ? r.wire.on->node() : routing::no_node);
 }
 
 bool cache_front::overwrite(const request& r) noexcept try {
+    if (engine_.cache()->empty()) return false;
     if (!r.wants(demand::for_group)) {
         const bool has_script = r.memory() != nullptr && r.memory()->script;
         return has_script ? overwrite_by_words(r.facts(), r.bytes(), r.memory()->script.text())
@@ -166,7 +175,7 @@ bool cache_front::overwrite(const command_facts& facts, std::string_view bytes) 
 [[gnu::noinline]] bool cache_front::overwrite_by_words(const command_facts& facts, std::string_view bytes,
                                                        std::string_view script) {
     reply_cache& cache = *engine_.cache();
-    if (facts.route == key_route::slot && !engine_.one_shard() && !cache.knows(facts.slot)) return false;
+    if (!may_change_replies(facts)) return false;
     const features::changed_keys changed = features::changes_of(facts, bytes, engine_.one_shard(), script);
     for (const std::string_view key : changed.keys) cache.overwrite(key);
     if (changed.slot) cache.overwrite_slot(*changed.slot);

@@ -47,10 +47,8 @@ class cache_front final : public cache_events {
 
     // --- writes ---
 
-    /// A write must be tracked if joined reads precede it, or if it is a script, whose end the cache has to learn.
-    [[nodiscard]] bool needs_tracking(const command_facts& write) noexcept {
-        return (!joined_.empty() && joined_.is_reached_by(write)) || is_users_script(*write.info);
-    }
+    /// A write must be tracked if joined reads precede it, or if the cache has to learn of its end.
+    [[nodiscard]] bool needs_tracking(const command_facts& write) noexcept;
     /// A tracked write starts. This and the next ones require a cache.
     void begin_write(request& r);
     /// Drops the replies that a write is known to change. Returns features::changed_keys::unnamed.
@@ -84,13 +82,13 @@ class cache_front final : public cache_events {
     // The single call of a thread has no order with the writes of other threads.
     [[nodiscard]] bool has_order(const request& r) const noexcept;
     void check_shared_cache(const shard_map& topology);
+    [[nodiscard]] bool may_change_replies(const command_facts& write) const noexcept;
     bool overwrite(const request& r) noexcept;
     bool overwrite_by_words(const command_facts& facts, std::string_view bytes, std::string_view script = {});
 
     engine& engine_;
     joined_reads joined_;
     open_writes writes_;
-    std::size_t unnamed_writes_ = 0;  // in progress: reads that follow one must be sent
 };
 
 [[nodiscard]] cache_front& cache_of(engine& e) noexcept;

@@ -4,8 +4,11 @@
 
 #include <cstddef>
 #include <span>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
+
+#include <boost/intrusive/list.hpp>
 
 #include "client/connection/request.hpp"
 #include "routing/retry/order_key.hpp"
@@ -20,14 +23,22 @@ class open_writes {
     void remove(const request& write) noexcept;
 
     /// Whether one of them may change a key of the read.
-    [[nodiscard]] bool reach(const request& read) const { return !keys_of_.empty() && has_key_of(read); }
+    [[nodiscard]] bool reach(const request& read) { return !writes_.empty() && has_key_of(read); }
 
   private:
-    [[nodiscard]] bool has_key_of(const request& read) const;
-    void uncount(std::span<const routing::key_id> keys) noexcept;
+    // Its keys are looked for only when a cached read meets it. The facts of its request may have changed by then.
+    struct write : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+        std::string_view bytes;
+        command_facts facts;
+        bool one_shard = false;
+        std::vector<routing::key_id> keys;  // those that are counted; an order_key stands for keys without names
+    };
 
-    // For a write that does not name its keys: its order_key.
-    std::unordered_map<const request*, std::vector<routing::key_id>> keys_of_;
+    [[nodiscard]] bool has_key_of(const request& read);
+    void count(write& one, std::span<const routing::key_id> keys);
+
+    boost::intrusive::list<write, boost::intrusive::constant_time_size<false>> uncounted_;
+    std::unordered_map<const request*, write> writes_;
     std::unordered_map<routing::key_id, std::size_t> counts_;
 };
 

@@ -34,7 +34,7 @@ class plain_sink {
         detail::copy_padded(to, bytes, true);
         return true;
     }
-    /// Called for each request that was added.
+    /// Called for each request with keys that was added.
     [[gnu::always_inline]] void note(const command_facts& command) noexcept {
         common_flags_ &= static_cast<std::uint32_t>(command.info->flags);
     }

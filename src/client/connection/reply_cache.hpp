@@ -164,6 +164,9 @@ class reply_cache {
     [[nodiscard]] std::optional<std::string> some_key_of(routing::node_id by) const {
         return beside_readers([&](auto& c) { return c.some_key_of(source_of(by)); });
     }
+    [[nodiscard]] bool empty() const {
+        return beside_readers([](auto& c) { return c.empty(); });
+    }
     [[nodiscard]] bool knows(std::uint16_t slot) const {
         return beside_readers([=](auto& c) { return c.knows(slot); });
     }

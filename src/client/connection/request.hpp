@@ -28,6 +28,7 @@
 #include "command_core/table.hpp"
 #include "features/blocking/blocking_call.hpp"
 #include "routing/apart/lease_reason.hpp"
+#include "routing/plain_rule.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -231,13 +232,12 @@ class request : public timed,
     virtual void take_cached(reply_view reply) noexcept { on_reply(reply); }
     /// A plain request on this connection is about to be tracked. A part of a pipeline sets its command only now.
     virtual void before_tracking(const connection& /*on*/) noexcept {}
-    /// Whether it needs nothing but to be sent to the primary of its slot, and has take_replies(). It may have a time
-    /// limit of its own.
+    /// Whether routing::may_be_plain() holds, it has no target, and it has take_replies().
     [[nodiscard]] bool may_be_plain() const noexcept {
-        if (!route.demands.empty()) [[unlikely]] {
-            if (route.demands.has_other_than(demand::own_options) || !route.own.none_but_within()) return false;
-        }
-        return takes_replies_ && detail::is_plain(facts_, {});
+        if (route.demands.empty() && detail::is_plain(facts_, {})) [[likely]]
+            return takes_replies_;
+        return takes_replies_ && !route.demands.has_other_than(demand::own_options) && !route.substitute &&
+               routing::may_be_plain(facts_, own(), memory_);
     }
 
     /// Sets the command. The bytes belong to the owner, and must outlive the request.
@@ -246,10 +246,10 @@ class request : public timed,
         facts_ = facts;
     }
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
-    /// The command refers to this memory of its caller, if it is not nullptr. Then the request is never plain.
+    /// The command refers to this memory of its caller, if it is not nullptr. Then only a script call is plain.
     void set_memory(const detail::caller_memory* memory) noexcept {
         memory_ = memory;
-        if (memory != nullptr) takes_replies_ = false;
+        if (memory != nullptr && !memory->script) takes_replies_ = false;
     }
     [[nodiscard]] const detail::caller_memory* memory() const noexcept { return memory_; }
     /// Whether bytes() lack a borrowed value.

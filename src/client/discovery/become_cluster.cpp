@@ -15,6 +15,7 @@ void become_cluster(engine& e, connection& on) {
     const routing::node_id primary = e.router().primary(0);
     const error why = base::brief_error(errc::client_closed, routing::server_is_in_cluster);
     auto all = all_connections(e);
+    for (const auto& c : all) c->track_plain();  // while they can still note that they were meant for one server
     // Each ready connection has reached another server if HELLO has told, since it would have told before. After
     // READONLY, it would answer reads even if its node became a replica.
     const bool keeps_ready = on.ready() && !routing::reads_at_named_server(e.settings());

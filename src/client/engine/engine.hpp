@@ -117,10 +117,13 @@ class engine final : public connection_context {
 
     // --- the start of a request ---
 
-    /// Starts a request. Its owner may get the result before this returns.
-    void submit(request& r) noexcept {
-        if (!r.may_be_plain() || !writer_.write(r)) submit_tracked(r);
+    /// Starts a request. Its owner may get the result before this returns. False: it is tracked.
+    bool submit(request& r) noexcept {
+        if (r.may_be_plain() && writer_.write(r)) return true;
+        submit_tracked(r);
+        return false;
     }
+    void submit_tracked(request& r) noexcept;
     /// While this holds, no request is plain, since each has to pass apart_calls::send().
     [[nodiscard]] bool tracks_all() const noexcept { return tracks_all_; }
     void set_tracks_all(bool on) noexcept { tracks_all_ = on; }
@@ -226,7 +229,6 @@ class engine final : public connection_context {
     [[nodiscard]] bool is_sentinel(routing::node_id node) const noexcept override;
 
   private:
-    void submit_tracked(request& r) noexcept;
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept;

@@ -79,7 +79,7 @@ void submit_to(engine& e, request& r, const target& to, bool each) noexcept try 
     if (const char* const why = objection_to_target(r, to, each))
         return e.refuse(r, error{errc::invalid_argument, why});
     if (r.facts().how == handling::without_keys) {
-        if (!each) return e.submit(r);
+        if (!each) return e.submit_tracked(r);
         r.facts().how = handling::ordinary;  // The caller wants to know what each node says.
     }
     if (to.to() == target::where::slot && to.slot() >= slot_count) {

@@ -22,6 +22,7 @@ class part_cursor {
     [[nodiscard]] request* owner() const noexcept { return &*at_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return at_->facts(); }
     [[nodiscard]] std::string_view bytes() const noexcept { return at_->bytes(); }
+    [[nodiscard]] static const detail::caller_memory* memory() noexcept { return nullptr; }
     void advance(std::uint64_t /*number*/, connection& on) noexcept {
         at_->wire.on = &on;
         at_->move_to(request::place::plain);

@@ -176,7 +176,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     leases_.reset();
     shares_.clear();
     stage_ = stage::last;
-    repeats_plainly_ = false;
+    repeats_plainly_ = has_limits_ = false;
     const bool is_usual = !commands.options_.any() && !commands.own_options_.any() && !e.apart().is_active();
     if (!is_usual && !choose_connections(whose != nullptr)) [[unlikely]] {
         one_done();
@@ -282,6 +282,7 @@ clients::connection* batch::awaited() noexcept {
 }
 
 void batch::postpone(io::clock::duration by) noexcept {
+    if (has_limits_) track_all();  // within() counts from the start
     const auto before = std::exchange(usual_deadline_, usual_deadline_ + by);
     deadline_ = usual_deadline_;
     for (std::size_t i = 0; i < size_; ++i) {

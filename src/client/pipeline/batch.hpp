@@ -95,6 +95,8 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     void written(clients::connection& on, std::size_t requests) noexcept override;
     void track_all() noexcept;
     [[nodiscard]] bool may_be_plain(const pipeline::entry& one) const noexcept;
+    [[nodiscard]] const caller_memory* memory_of(const pipeline::entry& one) const noexcept;
+    void watch_limits() noexcept;
     // Tells the observer of the first `count` replies.
     void report_answered(const clients::unread_replies& offered, std::size_t count) const noexcept;
     [[nodiscard]] std::size_t index_of(const clients::request* r) const noexcept;
@@ -121,6 +123,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     io::time_point began_{};        // if the observer wants commands
     bool let_in_ = false;           // there was room for the first command, so the others wait for room
     bool repeats_plainly_ = false;  // see must_end_before()
+    bool has_limits_ = false;       // plain requests may have within()
     owner* owner_ = nullptr;
     bool has_report_ = false;  // `owner_` is a batch_report
     std::unique_ptr<part[]> parts_;

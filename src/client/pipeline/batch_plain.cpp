@@ -2,10 +2,12 @@
 // place for its result has the number of a command.
 #include <algorithm>
 #include <cassert>
+#include <chrono>
 #include <cstdint>
 #include <new>
 #include <span>
 
+#include "base/later.hpp"
 #include "client/pipeline/batch.hpp"
 #include "client/pipeline/batch_part.hpp"
 
@@ -46,6 +48,9 @@ class batch::cursor {
     [[nodiscard]] clients::request* owner() const noexcept { return &*part_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return entry_->facts; }
     [[nodiscard]] std::string_view bytes() const noexcept { return {bytes_ + entry_->at, entry_->size}; }
+    [[nodiscard]] const caller_memory* memory() const noexcept {
+        return unless_all_plain_ == nullptr ? nullptr : unless_all_plain_->memory_of(*entry_);
+    }
     void advance(std::uint64_t number, const clients::connection& /*on*/) noexcept {
         result_writer::begin(result_++, number);
         ++entry_;
@@ -62,16 +67,27 @@ class batch::cursor {
     const batch* unless_all_plain_;
 };
 
+const caller_memory* batch::memory_of(const pipeline::entry& one) const noexcept {
+    return commands_->memory_of(static_cast<std::size_t>(&one - commands_->entries_.data()));
+}
+
 bool batch::may_be_plain(const pipeline::entry& one) const noexcept {
-    if (one.target != 0 || one.options.has_limit()) return false;
-    if (detail::is_plain(one.facts, one.options)) return true;
-    const caller_memory* const memory =
-        commands_->memory_of(static_cast<std::size_t>(&one - commands_->entries_.data()));
-    return clients::plain_writer::is_usual_script({{}, one.facts, one.options, memory}) &&
-           engine_->writer().knows_script(one.facts.slot, memory->script);
+    return one.target == 0 && routing::may_be_plain(one.facts, one.options, memory_of(one));
+}
+
+// A plain request has no deadline of its own. expire() tracks it in time.
+void batch::watch_limits() noexcept {
+    auto least = std::chrono::milliseconds::max();
+    for (const pipeline::entry& one : commands_->entries_) {
+        if (one.options.has_limit()) least = std::min<std::chrono::milliseconds>(least, one.options.within());
+    }
+    has_limits_ = least != std::chrono::milliseconds::max();
+    if (has_limits_)
+        deadline_ = std::min(deadline_, base::later(usual_deadline_ - engine_->settings().command_timeout, least));
 }
 
 void batch::start_each() noexcept {
+    if (!commands_->all_plain_) watch_limits();
     for (std::size_t i = 0; i < size_; ++i) {
         if (may_be_plain(commands_->entries_[i])) i = write_plain(i);
         if (i == size_) break;
@@ -90,7 +106,8 @@ std::size_t batch::write_plain(std::size_t first) noexcept {
     const clients::plain_writer::run rest{.kind = protocol::entry_kind::plain_part,
                                           .commands = size_ - first,
                                           .bytes = commands_->bytes_.size() - commands_->entries_[first].at,
-                                          .tells = this};
+                                          .tells = this,
+                                          .is_mixed = !commands_->all_plain_};
     return size_ - engine_->writer().write(cursor{*this, first}, rest).left();
 }
 
@@ -130,7 +147,7 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
         .replies = replies,
         .bytes = offered.bytes.size() - rest.size(),
         .request_bytes = offered.request_bytes(commands_->entries_[index_of(due.front().owner)].size, replies)};
-    if (!out_.append(offered.bytes.substr(0, done.bytes))) {
+    if (!out_.append(offered.bytes.substr(0, done.bytes), std::min(open_.count(), size_) - replies)) {
         for (const auto& entry : due.first(replies))
             out_.store(index_of(entry.owner), error{{.code = errc::out_of_memory, .executed = executed::yes}});
     }
@@ -163,6 +180,7 @@ void batch::before_tracking(std::size_t index, const clients::connection* on) no
     if (on != nullptr) shares_.remove(*on, 1);
     first_open_ = std::min(first_open_, index);
     prepare(index);
+    if (commands_->entries_[index].options.any()) static_cast<void>(adopt_options(index));  // they are never refused
     parts_[index].set_number(out_.take_number(index));
     parts_[index].trace.began = began_;
 }

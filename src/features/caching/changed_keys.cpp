@@ -5,6 +5,7 @@
 #include "command_core/keys.hpp"
 #include "command_core/library_calls.hpp"
 #include "command_core/table.hpp"
+#include "routing/reads/key_reach.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::features {
@@ -63,6 +64,17 @@ changed_keys changes_of(const command_facts& facts, std::string_view request, bo
     const bool has_slot = facts.route == key_route::slot || (facts.route == key_route::any && !changed.keys.empty());
     if (one_server || !has_slot || !(changed.all || changed.unnamed)) return changed;
     return {.keys = {}, .slot = facts.route == key_route::slot ? facts.slot : key_slot(changed.keys.front())};
+}
+
+std::vector<routing::key_id> keys_written_by(const command_facts& facts, std::string_view request, bool one_server) {
+    const routing::key_reach reach = routing::reach_of_write(facts, one_server, false);
+    if (reach == routing::key_reach::nothing) return {};
+    if (reach == routing::key_reach::everything && changes_of(facts, request, one_server).unnamed)
+        return {routing::every_slot};
+    std::vector<routing::key_id> keys = routing::keys_named_by(facts, request);
+    const bool has_slot = reach != routing::key_reach::everything && facts.route == key_route::slot;
+    if (keys.empty()) keys.push_back(has_slot ? facts.slot : routing::every_slot);
+    return keys;
 }
 
 }  // namespace valkeyxx::features

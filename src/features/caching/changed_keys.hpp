@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "routing/retry/order_key.hpp"
+
 #include <valkeyxx/command.hpp>
 
 namespace valkeyxx::features {
@@ -22,5 +24,10 @@ struct changed_keys {
 /// @param script      the text of a script that the request names only by its digest
 [[nodiscard]] changed_keys changes_of(const command_facts& facts, std::string_view request, bool one_server,
                                       std::string_view script = {});
+
+/// The keys whose reads must not be answered from the cache while the write is in progress. If it may change keys that
+/// it does not name, its slot or routing::every_slot stands for them.
+[[nodiscard]] std::vector<routing::key_id> keys_written_by(const command_facts& facts, std::string_view request,
+                                                           bool one_server);
 
 }  // namespace valkeyxx::features

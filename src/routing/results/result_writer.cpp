@@ -68,8 +68,17 @@ bool result_writer::refer(place at, std::size_t offset, std::span<const resp::no
     return false;
 }
 
-bool result_writer::append(std::string_view replies) noexcept try {
-    into_->bytes_.append(replies);
+// Each growth copies all earlier replies, so it expects the others to be as long. Memory that is not used stays
+// untouched.
+bool result_writer::append(std::string_view replies, std::size_t open) noexcept try {
+    constexpr std::size_t most_ahead = 1U << 20U;
+    std::string& bytes = into_->bytes_;
+    const std::size_t needed = bytes.size() + replies.size();
+    if (needed > bytes.capacity()) {
+        const std::size_t average = needed / std::max<std::size_t>(into_->size() - open, 1);
+        bytes.reserve(needed + std::min(std::min(average, most_ahead) * open, most_ahead));
+    }
+    bytes.append(replies);
     return true;
 } catch (const std::bad_alloc&) {
     return false;

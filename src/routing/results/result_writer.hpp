@@ -71,7 +71,8 @@ class result_writer {
     /// The same for the nodes of an aggregate. False: there is no memory for them.
     [[nodiscard]] bool refer(place at, std::size_t offset, std::span<const resp::node> reply) noexcept;
     /// False: there is no memory for them.
-    [[nodiscard]] bool append(std::string_view replies) noexcept;
+    /// @param open  how many commands have no result after these
+    [[nodiscard]] bool append(std::string_view replies, std::size_t open) noexcept;
 
     // Runs for each reply, so the common case is inlined into its caller.
     void store(std::size_t index, reply_view reply) noexcept {

@@ -18,9 +18,8 @@ class member::call final : private detail::receiver {
     /// Requires the engine's lock.
     /// @param usual  the deadline without within()
     void start(clients::engine& e, time_point usual) {
-        if (clients::async_request::suits(command_, *this)) {
+        if (clients::async_request::suits(command_)) {
             auto& plain = clients::async_request::make_plain(e, command_, *this, storage_);
-            plain.start_clock(command_.options());
             e.called(e.times().now_for(usual));
             e.submit(plain);
             return;

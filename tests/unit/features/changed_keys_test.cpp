@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "command_core/library_calls.hpp"
 
@@ -37,6 +38,19 @@ TEST(a_write, by_a_users_script_may_change_other_keys) {
     EXPECT_EQ(changed_by(raw("FCALL", "f", 0), false), "");
     EXPECT_EQ(changed_by(raw("EVAL", "redis.call('SWAPDB', 0, 1)", 0)), "+all+unnamed");
     EXPECT_EQ(changed_by(for_pattern(raw("EVAL", "return 1", 1, "a"))), "a");
+}
+
+TEST(a_write, in_progress_keeps_reads_from_the_cache) {
+    using keys = std::vector<routing::key_id>;
+    const auto written_by = [](const command<value>& write, bool one_server) {
+        return keys_written_by(write.encoded().facts(), write.encoded().bytes(), one_server);
+    };
+    const keys named{routing::id_of_key("a", key_slot("a"))};
+    EXPECT_EQ(written_by(raw("SET", "a", "b"), true), named);
+    EXPECT_EQ(written_by(for_pattern(raw("EVAL", "return 1", 1, "a")), true), named);
+    EXPECT_EQ(written_by(raw("FCALL", "f", 1, "a"), true), keys{routing::every_slot});
+    EXPECT_EQ(written_by(raw("FLUSHDB"), false), keys{routing::every_slot});
+    EXPECT_EQ(written_by(raw("PUBLISH", "a", "b"), true), keys{});
 }
 
 TEST(a_write, by_a_script_that_mentions_swapdb_changes_all) {

@@ -151,6 +151,7 @@ void node_health::suspected(const connection& c) {
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
     if (shared == &c && engine_.topology().reads_replicas()) engine_.reads().leave(*shared);
     if (c.reading()) return;
+    if (shared != nullptr) shared->track_plain();
     const auto publishes = [](const request* r) { return r->route.attempt.publishes(); };
     if (shared != nullptr && std::ranges::any_of(shared->tracked_in_flight(), publishes))
         engine_.router().owes_messages(c.node());

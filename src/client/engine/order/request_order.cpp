@@ -201,6 +201,13 @@ bool request_order::message_keeps_order(request& r, const routing::step& next) {
     return true;
 }
 
+bool request_order::lets_publish_at(routing::node_id node) {
+    if (publishers_.empty()) publishers_.push_back(no_node);
+    if (publishers_.front() != node) watch(publishers_.front());
+    if (idle()) publishers_.front() = node;
+    return idle();
+}
+
 // Messages that wait for a node must not take the room of other shards.
 void request_order::limit_waiting(order_entry& e) {
     request& r = e.who;

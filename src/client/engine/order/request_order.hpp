@@ -46,6 +46,8 @@ class request_order {
     [[nodiscard]] bool idle() const noexcept {
         return troubled_ == 0 && !topology_.holds_others() && !once_.holds_writes();
     }
+    /// In place of lets_pass() for plain messages. False: earlier ones may be at another node.
+    [[nodiscard]] bool lets_publish_at(routing::node_id node);
     /// A request with on_end::tell_order has ended.
     void ended(request& r) noexcept;
 

@@ -79,6 +79,7 @@ void async_request::delivered() noexcept {
 
 // All single plain requests of an asynchronous client are of this class.
 auto async_request::take_replies(const unread_replies& offered) noexcept -> taken {
+    if (!decodes_unlocked_) return {};
     engine& e = owner();
     const std::string_view unread = offered.bytes.substr(0, most_copied);
     stored_replies* const among = e.turns().room_for_replies(unread.size());
@@ -97,6 +98,7 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
         const std::string_view rest{unread.data() + size, unread.size() - size};
         auto& r = static_cast<async_request&>(*next->owner);
         assert(dynamic_cast<async_request*>(next->owner) != nullptr && r.where() == place::plain);
+        if (!r.decodes_unlocked_) break;
         std::size_t more = decoder.parse_value(rest, reply);
         if (more != 0) [[likely]] {
             reply.at += static_cast<std::uint32_t>(offset + size);

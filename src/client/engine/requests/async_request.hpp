@@ -24,6 +24,7 @@ class async_result : public completion {
     stored_replies* among_ = nullptr;  // set when a plain request has its reply, which is decoded in run()
     resp::node reply_;                 // the same; otherwise not initialized
     routing::node_id by_;              // the same
+    bool decodes_unlocked_;            // as the receiver, if it is plain; false: its reply makes it tracked
 };
 
 class async_request : public async_result, public cancellable<async_request>, public request {
@@ -32,29 +33,31 @@ class async_request : public async_result, public cancellable<async_request>, pu
         : async_result{r}, request{e, false} {}
 
     /// Whether the command may be a plain request.
-    [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
-        return detail::is_plain(c.facts(), {}) && c.options().none_but_within() && r.decodes_unlocked();
+    [[nodiscard]] static bool suits(const encoded_command& c) noexcept {
+        const bool is_usual = detail::is_plain(c.facts(), {}) && c.options().none_but_within();
+        return is_usual || routing::may_be_plain(c.facts(), c.options(), c.memory());
     }
-    /// Makes the request for a command that suits(). Does not require the engine's lock.
+    /// Makes the request for a command that suits(), and is called now. Does not require the engine's lock.
     [[nodiscard, gnu::always_inline]] static async_request& make_plain(engine& e, const encoded_command& c,
                                                                        detail::receiver& r,
                                                                        detail::call_storage& storage) noexcept {
         // Read first, so that the compiler can leave out their initial values.
         const std::string_view bytes = c.bytes();
         const command_facts facts = c.facts();
+        const bool decodes_unlocked = r.decodes_unlocked();
         auto* const made = new (storage.bytes) async_request{e, r};
         made->allow_plain();
+        made->decodes_unlocked_ = decodes_unlocked;
         made->set_command(bytes, facts);
+        const detail::call_options own = c.options();
+        if (own.any()) [[unlikely]] {
+            made->set_own(own);
+            made->set_memory(c.memory());
+        }
+        made->set_deadline(own.has_limit() ? io::clock::now() + own.within() : e.times().deadline());
         return *made;
     }
 
-    /// For a command that is called now, and has no option but within(). Does not require the lock.
-    [[gnu::always_inline]] void start_clock(const detail::call_options& own) noexcept {
-        if (!own.has_limit()) [[likely]]
-            return set_deadline(owner().times().deadline());
-        set_own(own);
-        set_deadline(io::clock::now() + own.within());
-    }
     /// Called before the start. Does not require the lock.
     void allow_cancelling(detail::cancel_ticket& ticket) noexcept { begins(owner(), ticket); }
     void cancel(bool only_unnoticed) noexcept;

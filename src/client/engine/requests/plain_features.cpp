@@ -1,5 +1,6 @@
 #include "client/engine/requests/plain_features.hpp"
 
+#include <new>
 #include <utility>
 
 #include "client/engine/engine.hpp"
@@ -21,6 +22,31 @@ plain_features::plain_features(engine& e) noexcept
       confirms_{e.settings().confirmed_by != 0},
       any_{confirms_ || caches_ || reads_replicas_ || traces_ || tracks_writes_ ||
            e.settings().repeat != repeat_policy::at_most_once} {}
+
+[[gnu::noinline]] std::size_t plain_features::choose_for_other(request& owner, const command_facts& facts,
+                                                               const detail::caller_memory* memory) noexcept {
+    if (facts.how == handling::cached) return none;  // among the staged commands
+    if (facts.route == key_route::cross_slot && !context_.one_shard()) return none;
+    const std::size_t place = choose_by_slot(owner, facts);
+    if (facts.route == key_route::any) return place == none ? none : node_connections::place_of(publisher_, false);
+    if (facts.how != handling::script) return place;
+    const connection* const on = engine_.nodes().connection_at(place);
+    if (on != nullptr && on->has_sent_script(memory->script.digest())) return place;
+    not_written(owner, facts, place);
+    return none;
+}
+
+// With channels_by_slot, each message has its own node, which a tracked request reports.
+void plain_features::choose_publisher() noexcept try {
+    publisher_ = routing::no_node;
+    if (context_.closed() || !router_.ready() || (context_.settings().channels_by_slot && !context_.one_shard()))
+        return;
+    engine_.updater().relies_on(engine_.router().default_node(), topology::reliance::publishing);
+    const routing::node_id node = engine_.router().default_node();
+    publisher_ = engine_.order().lets_publish_at(node) ? node : routing::no_node;
+} catch (const std::bad_alloc&) {
+    publisher_ = routing::no_node;
+}
 
 void plain_features::tell_start(request& owner, const command_facts& facts, const connection& on) noexcept {
     owner.trace.started = engine_.report().started_plain(facts, owner.whole_started());

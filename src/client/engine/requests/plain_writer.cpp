@@ -11,7 +11,7 @@ namespace valkeyxx::clients {
 namespace {
 
 void note_written(request& r, std::uint64_t number, connection& on) noexcept {
-    assert((r.may_be_plain() || r.facts().how == handling::script) && r.where() == request::place::nowhere);
+    assert(r.may_be_plain() && r.where() == request::place::nowhere);
     r.set_number(number);
     r.wire.on = &on;
     r.move_to(request::place::plain);
@@ -28,14 +28,12 @@ void note_written(request& r, std::uint64_t number, connection& on) noexcept {
 struct request_cursor {
     std::span<request* const>::iterator at;
     std::span<request* const>::iterator end;
-    const plain_writer* writer;
 
-    [[nodiscard]] bool is_plain() const noexcept {
-        return at != end && (facts().how != handling::script || writer->knows_script(facts().slot, (*at)->script()));
-    }
+    [[nodiscard]] bool is_plain() const noexcept { return at != end; }
     [[nodiscard]] request* owner() const noexcept { return *at; }
     [[nodiscard]] const command_facts& facts() const noexcept { return (*at)->facts(); }
     [[nodiscard]] std::string_view bytes() const noexcept { return (*at)->bytes(); }
+    [[nodiscard]] const detail::caller_memory* memory() const noexcept { return (*at)->memory(); }
     void advance(std::uint64_t number, connection& on) noexcept { note_written(**at++, number, on); }
 };
 
@@ -43,34 +41,29 @@ struct request_cursor {
 
 plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()}, features_{e.plain()} {}
 
-[[gnu::noinline]] bool plain_writer::knows_script(std::uint16_t slot,
-                                                  const detail::shared_script& script) const noexcept {
-    const connection* const on =
-        engine_.nodes().connection_at(node_connections::place_of(router_.primary(slot), false));
-    return on != nullptr && on->has_sent_script(script.digest());
-}
-
 std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
     run all{.kind = protocol::entry_kind::plain, .commands = requests.size(), .bytes = 0};
     auto earliest = io::time_point::max();
     for (const request* const r : requests) {
         earliest = std::min(earliest, r->deadline());
         all.bytes += r->bytes().size();
+        all.is_mixed |= !detail::is_plain(r->facts(), {});
         router_.prefetch(r->facts().slot);
     }
-    const auto end = write(request_cursor{.at = requests.begin(), .end = requests.end(), .writer = this}, all).at;
+    const auto end = write(request_cursor{.at = requests.begin(), .end = requests.end()}, all).at;
     if (end != requests.begin()) watch_deadline(earliest);
     return static_cast<std::size_t>(end - requests.begin());
 }
 
 bool plain_writer::write(request& r) noexcept {
-    if (features_.any()) [[unlikely]]
+    if (features_.any() || !detail::is_plain(r.facts(), {})) [[unlikely]]
         return write_with_features(r);
     return write_to(node_connections::place_of(router_.primary(r.facts().slot), false), r);
 }
 
 [[gnu::noinline]] bool plain_writer::write_with_features(request& r) noexcept {
-    const std::size_t place = features_.choose(r, r.facts());
+    if (routing::goes_to_publisher(r.facts())) features_.choose_publisher();
+    const std::size_t place = features_.choose(r, r.facts(), r.memory());
     if (!write_to(place, r)) {
         features_.not_written(r, r.facts(), place);
         return false;

@@ -33,32 +33,22 @@ class plain_writer final : private timed {
         std::size_t commands;
         std::size_t bytes;
         listener* tells = nullptr;
+        bool is_mixed = false;  ///< detail::is_plain() may not hold for all
     };
 
     explicit plain_writer(engine& e) noexcept;
 
-    /// Whether it is the call of a script that needs nothing but its slot, and perhaps within(). If knows_script() also
-    /// holds, it is an ordinary EVALSHA. Does not require the lock.
-    [[nodiscard]] static bool is_usual_script(const detail::command_view& c) noexcept {
-        return c.facts.how == handling::script && c.facts.route == key_route::slot &&
-               c.options.none_but_within_and_special() && !c.memory->buffer;
-    }
-    /// Whether the shared connection for this slot has sent the text of the script.
-    [[nodiscard]] bool knows_script(std::uint16_t slot, const detail::shared_script& script) const noexcept;
-
-    /// Writes single commands, for which request::may_be_plain() or is_usual_script() holds. Returns how many: the next
-    /// must be tracked.
+    /// Writes single commands, for which request::may_be_plain() holds. Returns how many: the next must be tracked.
     [[nodiscard]] std::size_t write(std::span<request* const> requests) noexcept;
     /// Requires request::may_be_plain().
     [[nodiscard]] bool write(request& r) noexcept;
 
     /// Writes commands, and returns the cursor at the first one that must be tracked.
-    /// @param next  has `is_plain()`, which is false at the end; `facts()`, `bytes()` and `owner()` of the next
-    /// command;
-    ///              and `advance(number, connection)`, which is called when that was written
+    /// @param next  has `is_plain()`, which is false at the end; `facts()`, `bytes()`, `memory()` and `owner()` of the
+    ///              next command; and `advance(number, connection)`, which is called when that was written
     template <class Cursor>
     [[nodiscard, gnu::always_inline]] Cursor write(Cursor next, run rest) noexcept {
-        if (features_.any()) [[unlikely]]
+        if (features_.any() || rest.is_mixed) [[unlikely]]
             return write_with_features(next, rest);
         return write_run<false>(next, rest);
     }
@@ -75,9 +65,15 @@ class plain_writer final : private timed {
         const routing::router& router = router_;
         std::span<node_sink> sinks;
         std::uint64_t number = 0;
-        for (; next.is_plain(); ++number) {
+        for (bool has_publisher = false; next.is_plain(); ++number) {
+            if (HasFeatures && !has_publisher && routing::goes_to_publisher(next.facts())) [[unlikely]] {
+                close_sinks(rest);
+                features_.choose_publisher();
+                has_publisher = true;
+                sinks = sinks_;
+            }
             const std::size_t place = HasFeatures
-                                          ? features_.choose(*next.owner(), next.facts())
+                                          ? features_.choose(*next.owner(), next.facts(), next.memory())
                                           : node_connections::place_of(router.primary(next.facts().slot), false);
             if (place >= sinks.size() || !sinks[place].sink.add(next.owner(), next.bytes())) [[unlikely]] {
                 number = open_sink(place, rest, number);
@@ -87,7 +83,7 @@ class plain_writer final : private timed {
                     break;
                 }
             }
-            sinks[place].sink.note(next.facts());
+            if (!HasFeatures || next.facts().route != key_route::any) sinks[place].sink.note(next.facts());
             if constexpr (HasFeatures) features_.written(*next.owner(), next.facts(), next.bytes(), *sinks[place].on);
             next.advance(number, *sinks[place].on);
         }

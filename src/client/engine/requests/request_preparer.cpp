@@ -51,8 +51,8 @@ std::uint16_t slot_of_channel(const request& r) noexcept {
 }  // namespace
 
 bool request_preparer::goes_by_channel(const request& r) const noexcept {
-    return r.facts().info->id == command_id::publish && engine_.settings().channels_by_slot && !engine_.one_shard() &&
-           r.facts().route == key_route::any && r.facts().how == handling::ordinary && r.session() == nullptr;
+    return routing::goes_to_publisher(r.facts()) && engine_.settings().channels_by_slot && !engine_.one_shard() &&
+           r.session() == nullptr;
 }
 
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {

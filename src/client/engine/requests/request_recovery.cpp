@@ -73,13 +73,10 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
     r.room.counted = r.room.began_plain = true;
-    if (engine_.plain().any()) {
+    if (engine_.plain().any() || !r.route.demands.empty() || !detail::is_plain(r.facts(), {})) {
         track_with_features(r, on, read);
     } else {
-        r.route.attempt.reset({.route = key_route::slot,
-                               .slot = r.facts().slot,
-                               .repeatable = r.facts().repeatable,
-                               .has_script = r.facts().how == handling::script});
+        r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
         r.route.attempt.was_sent_to(on.node());
     }
     r.wire.on = &on;

@@ -60,15 +60,17 @@ void turn_runner::reuse_replies(std::unique_ptr<stored_replies> done) noexcept {
 void turn_runner::start_all_staged() noexcept {
     engine_.called(engine_.times().now());
     io::time_point now{};  // read once for all cached reads
+    bool is_plain = true;  // A run looks at all commands first, so it is not tried for each of many tracked ones.
     for (auto rest = staged_.take(); !rest.empty(); rest = rest.subspan(1)) {
-        if (rest.front()->facts().how != handling::cached) rest = rest.subspan(engine_.writer().write(rest));
+        if (is_plain && rest.front()->facts().how != handling::cached)
+            rest = rest.subspan(engine_.writer().write(rest));
         if (rest.empty()) return;
         request& next = *rest.front();
         if (next.facts().how == handling::cached) {
             if (now == io::time_point{}) now = io::clock::now();
             hooks::submit_cached(engine_, next, now);
         } else {
-            engine_.submit(next);
+            is_plain = engine_.submit(next);
         }
     }
 }
