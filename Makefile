@@ -58,7 +58,7 @@ fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=,
 mutations: ## Make known errors in the code, one at a time, and check that a test notices each
 	@scripts/test/mutate.sh
 
-bench: ## Run the main benchmark, or others: ONLY="figures compile footprint incidents isolation large patterns replicas ycsb"; ARGS=
+bench: ## Run the main benchmark, or others: ONLY="figures compile footprint incidents isolation large patterns replicas wide ycsb"; ARGS=
 	@$(if $(ONLY),$(call run_each,$(benchmarks),bench-),scripts/bench/bench.sh $(ARGS))
 
 ##@ Other systems, compilers, servers and libraries

@@ -128,13 +128,19 @@ if(VALKEYXX_HAS_MALLINFO2)
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/footprint)
 endif()
 
-# A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
+# Commands, interfaces and set-ups beside hiredis. Only run_wide.py runs it, from a folder of its own.
 if(peer_hiredis_FOUND)
-  add_executable(valkeyxx_bench_pubsub pubsub.cpp harness.cpp)
-  target_link_libraries(valkeyxx_bench_pubsub PRIVATE valkeyxx::valkeyxx PkgConfig::peer_hiredis)
-  valkeyxx_warnings(valkeyxx_bench_pubsub)
-  set_target_properties(valkeyxx_bench_pubsub PROPERTIES
-    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/pubsub)
+  add_executable(valkeyxx_bench_wide harness.cpp slots.cpp wide/commands.cpp wide/main.cpp wide/messages.cpp
+    wide/patterns.cpp wide/peer.cpp wide/run.cpp wide/samples.cpp wide/scans.cpp wide/setup.cpp)
+  target_include_directories(valkeyxx_bench_wide PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+  target_link_libraries(valkeyxx_bench_wide PRIVATE valkeyxx::valkeyxx PkgConfig::peer_hiredis ${CMAKE_DL_LIBS})
+  if(peer_hiredis_ssl_FOUND)
+    find_package(OpenSSL REQUIRED)  # for a static hiredis_ssl
+    set_source_files_properties(wide/peer.cpp PROPERTIES COMPILE_DEFINITIONS VALKEYXX_BENCH_HIREDIS_TLS)
+    target_link_libraries(valkeyxx_bench_wide PRIVATE PkgConfig::peer_hiredis_ssl OpenSSL::SSL)
+  endif()
+  valkeyxx_warnings(valkeyxx_bench_wide)
+  set_target_properties(valkeyxx_bench_wide PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/wide)
 endif()
 
 # The C++ clients of run_incidents.py, in a folder of their own.
@@ -158,7 +164,7 @@ endforeach()
 # No test runs these, so they are only built on request. `make long` builds them unoptimized.
 add_custom_target(valkeyxx_bench_others)
 foreach(program valkeyxx_bench_footprint valkeyxx_bench_incidents valkeyxx_bench_isolation valkeyxx_bench_patterns
-    valkeyxx_bench_pubsub valkeyxx_bench_replicas)
+    valkeyxx_bench_replicas)
   if(TARGET ${program})
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
     add_dependencies(valkeyxx_bench_others ${program})
@@ -191,4 +197,12 @@ if(VALKEYXX_BUILD_TESTS)
   add_test(NAME bench.ycsb_runs COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run_ycsb.py
     --bin ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} --rounds 1 --seconds 0.05 --json ycsb.json --plot ycsb.svg)
   set_tests_properties(bench.ycsb_workload bench.ycsb_report bench.ycsb_runs PROPERTIES LABELS bench TIMEOUT 300)
+
+  add_test(NAME bench.wide_report COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/wide_report_test.py)
+  set_tests_properties(bench.wide_report PROPERTIES LABELS bench TIMEOUT 60)
+  if(TARGET valkeyxx_bench_wide)
+    add_test(NAME bench.wide_runs COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run_wide.py
+      --program $<TARGET_FILE:valkeyxx_bench_wide> --sizes 100x11 --rounds 1 --seconds 0.001 --json wide.json)
+    set_tests_properties(bench.wide_runs PROPERTIES LABELS bench TIMEOUT 300)
+  endif()
 endif()

@@ -21,6 +21,13 @@ EVERYDAY_OPS = (2000, 6000)
 # glibc copies large blocks with `rep movsb`, which Valgrind counts once for each byte. How many copies are that large
 # depends on how many replies arrive together.
 NO_REPEATED_MOVES = {"GLIBC_TUNABLES": f"glibc.cpu.x86_rep_movsb_threshold={1 << 30}"}
+# With these options, callgrind writes what lies between the two calls to its file with the ending ".1".
+MEASURED_PART = ("--zero-before=valkeyxx::bench::measurement::start()",
+                 "--dump-before=valkeyxx::bench::measurement::stop()")
+
+
+def instructions_in(profile: Path) -> int:
+    return int(re.search(r"^(?:summary|totals): (\d+)", profile.read_text(), re.M)[1])
 
 
 class Costs:
@@ -68,13 +75,11 @@ class Costs:
         with tempfile.TemporaryDirectory() as folder:
             out = Path(folder) / "out.1"
             result = self.runner.run(case, ops=ops, environment=NO_REPEATED_MOVES, wrapper=[
-                "valgrind", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
-                "--zero-before=valkeyxx::bench::measurement::start()",
-                "--dump-before=valkeyxx::bench::measurement::stop()"])
+                "valgrind", "--tool=callgrind", f"--callgrind-out-file={folder}/out", *MEASURED_PART])
             if self.profiles:
                 self.profiles.mkdir(parents=True, exist_ok=True)
                 shutil.copy(out, self.profiles / f"{case.client}.{case.scenario.name}")
-            return int(re.search(r"^(?:summary|totals): (\d+)", out.read_text(), re.M)[1]), result["ops"]
+            return instructions_in(out), result["ops"]
 
     def _allocations(self, case, ops):
         # A bare name found by the library path: LD_PRELOAD splits a path at its blanks, and says so on stderr only.

@@ -1,7 +1,5 @@
 // Our asynchronous client with each way to get a result that needs no completion token.
 #include <chrono>
-#include <coroutine>
-#include <exception>
 #include <latch>
 #include <optional>
 #include <string>
@@ -10,24 +8,12 @@
 #include <valkeyxx/coroutine.hpp>
 
 #include "async_run.hpp"
+#include "detached.hpp"
 #include "own_client.hpp"
 #include "threads.hpp"
 
 namespace valkeyxx::bench {
 namespace {
-
-// A coroutine that starts immediately and cannot be awaited.
-struct detached {
-    // NOLINTBEGIN(readability-convert-member-functions-to-static): the compiler calls them on an object
-    struct promise_type {
-        detached get_return_object() noexcept { return {}; }
-        std::suspend_never initial_suspend() noexcept { return {}; }
-        std::suspend_never final_suspend() noexcept { return {}; }
-        void return_void() noexcept {}
-        [[noreturn]] void unhandled_exception() noexcept { std::terminate(); }
-    };
-    // NOLINTEND(readability-convert-member-functions-to-static)
-};
 
 class callback_run : public async_run {
   public:

@@ -90,6 +90,7 @@ class Servers:
         self.cpu = cpu  # all servers run on this one; None leaves them to the kernel
         self.processes = []
         self.shards, self.single, self.stores, self.distant = [], [], [], []  # see provide()
+        self.alone, self.single_replica = [], None
 
     def __enter__(self):
         self.folder = tempfile.mkdtemp(prefix="valkeyxx-bench-")
@@ -131,7 +132,12 @@ class Servers:
         until(lambda: call(replica, "DBSIZE") == call(primary, "DBSIZE"), "the replica has all keys")
 
     def provide(self, name: str) -> None:
-        """Starts `shards`, `single`, `stores` or `distant`, unless they run. All others run from the beginning."""
+        """Starts `shards`, `single`, `stores`, `distant` or `alone`, unless they run. All others run from the start."""
+        if name == "alone" and not self.alone:  # without cluster mode and replicas: its port, and that for TLS
+            port, bus, tls = free_ports(3)
+            self._start_all([port, bus, tls], in_cluster=False)
+            self.alone = [port, tls]
+            return
         if name == "shards" and not self.shards:
             ports = free_ports(18)
             nodes = self._start_all(ports)
@@ -144,7 +150,7 @@ class Servers:
         elif name == "single" and not self.single:
             (primary, _), (replica, _) = self._start_all(free_ports(6), in_cluster=False)
             call(replica, "REPLICAOF", "127.0.0.1", primary)
-            self.single = [primary]
+            self.single, self.single_replica = [primary], replica
         elif name == "stores" and not self.stores:
             self.stores = [self._start_store(replicas) for replicas in (1, 2)]
         elif name == "distant" and not self.distant:

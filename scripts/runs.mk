@@ -1,7 +1,7 @@
 # The runs that `make soak`, `make simulate` and `make bench` choose from. Each is a target that `make help` does not list.
 soaks := chaos failovers maintenance scaling networks patterns advice repeat
 simulations := engine laws store backlog fleet coverage
-benchmarks := figures compile footprint incidents isolation large patterns replicas ycsb
+benchmarks := figures compile footprint incidents isolation large patterns replicas wide ycsb
 .PHONY: $(soaks) $(simulations:%=simulation-%) $(benchmarks:%=bench-%)
 
 # run_each NAMES,PREFIX: makes those that ONLY names, or all. A run that has parts gets ARGS as its own ONLY.
@@ -42,5 +42,5 @@ bench-footprint:
 	@scripts/bench/bench.sh footprint
 bench-incidents:
 	@scripts/bench/incidents.sh $(ARGS)
-bench-isolation bench-large bench-patterns bench-replicas bench-ycsb:
+bench-isolation bench-large bench-patterns bench-replicas bench-wide bench-ycsb:
 	@scripts/bench/bench.sh $(@:bench-%=%) $(ARGS)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds the benchmarks and runs them; the arguments are those of bench/run.py. With `isolation`, `large` or `ycsb`
-# first: that benchmark, and the arguments of its bench/run_*.py. With `replicas`, `patterns` or `footprint` first: that
-# program, and its arguments.
+# Builds the benchmarks and runs them; the arguments are those of bench/run.py. With `isolation`, `large`, `wide` or
+# `ycsb` first: that benchmark, and the arguments of its bench/run_*.py. With `replicas`, `patterns` or `footprint` first:
+# that program, and its arguments.
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -12,6 +12,9 @@ if [[ ${1-} == isolation ]]; then
     shift
 elif [[ ${1-} == large ]]; then
     targets=(valkeyxx_bench_large valkeyxx_cli) runner=(python3 -B bench/run_large.py)
+    shift
+elif [[ ${1-} == wide ]]; then
+    targets=(valkeyxx_bench_wide) runner=(python3 -B bench/run_wide.py)
     shift
 elif [[ ${1-} == ycsb ]]; then
     runner=(python3 -B bench/run_ycsb.py)
