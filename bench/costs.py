@@ -27,7 +27,8 @@ MEASURED_PART = ("--zero-before=valkeyxx::bench::measurement::start()",
 
 
 def instructions_in(profile: Path) -> int:
-    return int(re.search(r"^(?:summary|totals): (\d+)", profile.read_text(), re.M)[1])
+    # Not the line "summary": it includes what other threads have run before the measurement.
+    return int(re.search(r"^totals: (\d+)", profile.read_text(), re.M)[1])
 
 
 class Costs:
