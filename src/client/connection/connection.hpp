@@ -606,6 +606,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool received(std::size_t bytes) noexcept;
     bool parse() noexcept;
     bool take_plain() noexcept;
+    bool skip_queued() noexcept;
     void begin_to_measure() noexcept;
     void end_measurement() noexcept;
     void take(reply_view reply);

@@ -305,11 +305,22 @@ void connection::blocking_reply(request* whose, reply_view reply) {
     context_.request_listener().blocked_in_vain(*whose, reply);
 }
 
+// Of the replies to MULTI and to the commands behind it, only errors matter.
+[[gnu::noinline]] bool connection::skip_queued() noexcept {
+    resp::node reply;
+    const std::size_t size = in_.decoder().parse_value(in_.unread(), reply);
+    if (size == 0) return false;
+    liveness_.heard();
+    in_.consume(size);
+    static_cast<void>(mux_.match());
+    return true;
+}
+
 // False: the next reply needs the usual way.
 inline bool connection::take_plain() noexcept {
     if (mux_.empty() || has_listener() || !in_.decoder().is_between_replies()) return false;
     const auto due = mux_.first_entries();
-    if (!is_plain(due.front().kind())) return false;
+    if (!is_plain(due.front().kind())) return due.front().kind() == protocol::entry_kind::part && skip_queued();
     const request::taken done = due.front().owner->take_replies(
         {.bytes = in_.unread(), .decoder = in_.decoder(), .due = due, .from = node_, .on = *this});
     if (done.replies == 0) return false;
