@@ -39,7 +39,7 @@ std::string check_positive(const std::string& text) {
 
 class bench final : public subcommand_base {
   public:
-    explicit bench(CLI::App& program);
+    explicit bench(CLI::App& app);
 
     /// Measures, writes the report to stdout, and returns the exit code: 0 if there was no error. Ends early on SIGINT,
     /// SIGTERM or SIGHUP.
@@ -61,8 +61,7 @@ class bench final : public subcommand_base {
     bool verbose_ = false;
 };
 
-bench::bench(CLI::App& program)
-    : subcommand_base{program, "bench", "Run a load on the servers and measure throughput, latency and errors"} {
+bench::bench(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "Each value is derived from its key, so the replies to GET are checked. Each run uses new keys and removes "
         "them at its end, unless --prefix is given. The exit code is 0 only if nothing failed.\n"
@@ -162,6 +161,6 @@ int bench::run() const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_bench(CLI::App& program) {
-    return std::make_unique<bench>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_bench(CLI::App& app) {
+    return std::make_unique<bench>(app);
 }

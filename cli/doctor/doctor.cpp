@@ -83,7 +83,7 @@ void sample_primaries(const config& settings, const layout& plan, const sample::
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
 
     /// Returns 0 without findings, 2 for warnings and 3 for critical ones, and 4 if --require is not met. Throws if it
     /// may not examine any node.
@@ -100,8 +100,7 @@ class subcommand final : public subcommand_base {
     bool restarts_late_ = false;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "doctor", "Find what is wrong with the servers, and say what to do"} {
+subcommand::subcommand(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "It only reads. Exit code: 0 no findings, 2 warnings, 3 critical findings, 1 it could not examine the "
         "servers, 4 --require is not met.\n"
@@ -173,6 +172,6 @@ int subcommand::run() const {
 
 }  // namespace valkeyxx::cli::doctor
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_doctor(CLI::App& program) {
-    return std::make_unique<doctor::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_doctor(CLI::App& app) {
+    return std::make_unique<doctor::subcommand>(app);
 }

@@ -108,7 +108,7 @@ int run_and_report(command_runner& runner, std::span<const std::string_view> com
 
 class exec final : public subcommand_base {
   public:
-    explicit exec(CLI::App& program);
+    explicit exec(CLI::App& app);
 
     /// Runs the command, writes the reply to stdout, and returns the exit code: 1 if one of several nodes or runs
     /// failed.
@@ -125,9 +125,8 @@ class exec final : public subcommand_base {
     std::string pause_ = "0";
 };
 
-exec::exec(CLI::App& program)
-    : subcommand_base{program, "exec", "Run one command and print its reply: exec [OPTIONS] CMD [ARG...]"},
-      options_{app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s)"} {
+exec::exec(CLI::App& app)
+    : subcommand_base{app}, options_{app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s)"} {
     app_.prefix_command();  // everything after CMD belongs to the command, even if it looks like an option
     app_.footer(
         "Prints the reply like valkey-cli: formatted on a terminal, raw elsewhere. Options must come before CMD. With "
@@ -180,6 +179,6 @@ int exec::run() const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_exec(CLI::App& program) {
-    return std::make_unique<exec>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_exec(CLI::App& app) {
+    return std::make_unique<exec>(app);
 }

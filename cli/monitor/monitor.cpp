@@ -69,7 +69,7 @@ bool wait_for_feeds(std::vector<command_monitor>& feeds, const time_limit& limit
 
 class monitoring final : public subcommand_base {
   public:
-    explicit monitoring(CLI::App& program);
+    explicit monitoring(CLI::App& app);
 
     /// Prints commands until Ctrl-C, or until as many as asked for have come. Returns the exit code: 1 if a node
     /// refused or is not there.
@@ -87,8 +87,7 @@ class monitoring final : public subcommand_base {
     std::size_t count_ = 0;
 };
 
-monitoring::monitoring(CLI::App& program)
-    : subcommand_base{program, "monitor", "Print the commands that the servers run for all their clients"} {
+monitoring::monitoring(CLI::App& app) : subcommand_base{app} {
     connection_.add_cluster(app_, "Time limit for connecting, such as 250ms or 5s (default: 5s)");
     auto* named = app_.add_option("--node", nodes_, "Only this node; can be given several times")
                       ->type_name("HOST:PORT")
@@ -163,6 +162,6 @@ int monitoring::run() const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_monitor(CLI::App& program) {
-    return std::make_unique<monitoring>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_monitor(CLI::App& app) {
+    return std::make_unique<monitoring>(app);
 }

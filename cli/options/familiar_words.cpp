@@ -30,11 +30,6 @@ bool is_about_server(std::string_view word) {
     return names_server(word) || word == "-a" || word == "--pass" || word.starts_with("--pass=") || word == "-n";
 }
 
-const CLI::App* subcommand(const CLI::App& of, const std::string& name) {
-    const auto all = of.get_subcommands([&](const CLI::App* one) { return one->get_name() == name; });
-    return all.empty() ? nullptr : all.front();
-}
-
 bool is_last(const CLI::App& app) {
     return app.get_subcommands([](const CLI::App*) { return true; }).empty();
 }
@@ -66,7 +61,8 @@ void append(word_list& to, std::span<const std::string> more) {
 // Sorts the words of a command line by what they are.
 class sorted_line {
   public:
-    sorted_line(const CLI::App& program, const word_list& given) : program_{&program}, now_{&program}, left_{given} {
+    sorted_line(const CLI::App& program, const subcommand_definer& define, const word_list& given)
+        : program_{&program}, define_{&define}, now_{&program}, left_{given} {
         while (!left_.empty() && take_next()) {
         }
     }
@@ -95,6 +91,11 @@ class sorted_line {
     }
 
   private:
+    [[nodiscard]] const CLI::App* subcommand(const CLI::App& of, const std::string& name) const {
+        if (&of == program_) (*define_)(name);
+        const auto all = of.get_subcommands([&](const CLI::App* one) { return one->get_name() == name; });
+        return all.empty() ? nullptr : all.front();
+    }
     [[nodiscard]] const CLI::App* exec() const { return subcommand(*program_, "exec"); }
     // Options before the subcommand are those of exec, or common to all.
     [[nodiscard]] const CLI::App* owner() const { return is_last(*now_) ? now_ : exec(); }
@@ -178,6 +179,7 @@ class sorted_line {
     }
 
     const CLI::App* program_;
+    const subcommand_definer* define_;
     const CLI::App* now_;
     std::span<const std::string> left_;
     word_list path_;  // up to the subcommand
@@ -188,8 +190,9 @@ class sorted_line {
 }  // namespace
 }  // namespace familiar_words_detail
 
-std::vector<std::string> own_words(const CLI::App& program, const std::vector<std::string>& given, bool on_terminal) {
-    familiar_words_detail::sorted_line line{program, given};
+std::vector<std::string> own_words(const CLI::App& program, const subcommand_definer& define,
+                                   const std::vector<std::string>& given, bool on_terminal) {
+    familiar_words_detail::sorted_line line{program, define, given};
     if (line.has_only_options() && (on_terminal || line.has_server())) line.enter("prompt");
     return line.words();
 }

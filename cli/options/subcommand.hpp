@@ -1,8 +1,7 @@
-// What all subcommands have in common, and the functions that add each of them to the program.
+// What all subcommands have in common, and the functions that give each of them its options.
 #pragma once
 
 #include <memory>
-#include <string>
 
 #include <CLI/CLI.hpp>
 
@@ -20,26 +19,25 @@ class subcommand_base {
     [[nodiscard]] virtual int run() const = 0;
 
   protected:
-    subcommand_base(CLI::App& program, const std::string& name, const std::string& help)
-        : app_{*program.add_subcommand(name, help)} {}
+    explicit subcommand_base(CLI::App& app) : app_{app} {}
 
     CLI::App& app_;
 };
 
 using subcommand_ptr = std::unique_ptr<const subcommand_base>;
 
-subcommand_ptr add_bench(CLI::App& program);
-subcommand_ptr add_doctor(CLI::App& program);
-subcommand_ptr add_exec(CLI::App& program);
-subcommand_ptr add_monitor(CLI::App& program);
-subcommand_ptr add_pipe(CLI::App& program);
-subcommand_ptr add_playground(CLI::App& program);
-subcommand_ptr add_prompt(CLI::App& program);
-subcommand_ptr add_pubsub(CLI::App& program);
-subcommand_ptr add_sample(CLI::App& program);
-subcommand_ptr add_scan(CLI::App& program);
-subcommand_ptr add_sentinel(CLI::App& program);
-subcommand_ptr add_top(CLI::App& program);
-subcommand_ptr add_topology(CLI::App& program);
+subcommand_ptr define_bench(CLI::App& app);
+subcommand_ptr define_doctor(CLI::App& app);
+subcommand_ptr define_exec(CLI::App& app);
+subcommand_ptr define_monitor(CLI::App& app);
+subcommand_ptr define_pipe(CLI::App& app);
+subcommand_ptr define_playground(CLI::App& app);
+subcommand_ptr define_prompt(CLI::App& app);
+subcommand_ptr define_pubsub(CLI::App& app);
+subcommand_ptr define_sample(CLI::App& app);
+subcommand_ptr define_scan(CLI::App& app);
+subcommand_ptr define_sentinel(CLI::App& app);
+subcommand_ptr define_top(CLI::App& app);
+subcommand_ptr define_topology(CLI::App& app);
 
 }  // namespace valkeyxx::cli

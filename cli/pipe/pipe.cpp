@@ -54,7 +54,7 @@ void tell_end(const command_feed& feed) {
 
 class pipe final : public subcommand_base {
   public:
-    explicit pipe(CLI::App& program);
+    explicit pipe(CLI::App& app);
 
     /// Runs the commands until the input ends or is malformed, or until SIGINT, SIGTERM or SIGHUP. Writes a summary of
     /// their outcomes to stdout, and returns the exit code: 0 if all succeeded.
@@ -70,8 +70,7 @@ class pipe final : public subcommand_base {
     bool progress_ = false;
 };
 
-pipe::pipe(CLI::App& program)
-    : subcommand_base{program, "pipe", "Run the commands of a file or pipe: pipe [OPTIONS] [FILE]"} {
+pipe::pipe(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "The input contains commands as lines, quoted as for valkey-cli (SET \"two words\" \"\\x00\"), or as RESP "
         "arrays (*3\\r\\n$3\\r\\nSET...), as in the append-only file of a server. Lines that start with # are "
@@ -117,6 +116,6 @@ int pipe::run() const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_pipe(CLI::App& program) {
-    return std::make_unique<pipe>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_pipe(CLI::App& app) {
+    return std::make_unique<pipe>(app);
 }

@@ -119,7 +119,7 @@ class fault_service {
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
 
     /// Runs the servers until a signal ends them, or sends a fault to a playground that runs.
     [[nodiscard]] int run() const override;
@@ -133,8 +133,7 @@ class subcommand final : public subcommand_base {
     std::vector<std::string> fault_;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "playground", "Run a temporary cluster on this machine until Ctrl-C"} {
+subcommand::subcommand(CLI::App& app) : subcommand_base{app} {
     auto* shards =
         app_.add_option("--primaries", primaries_, "Number of shards")->capture_default_str()->check(CLI::Range{1, 30});
     app_.add_option("--replicas", replicas_, "Number of replicas of each shard")
@@ -178,6 +177,6 @@ int subcommand::run() const {
 
 }  // namespace valkeyxx::cli::playground
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_playground(CLI::App& program) {
-    return std::make_unique<playground::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_playground(CLI::App& app) {
+    return std::make_unique<playground::subcommand>(app);
 }

@@ -12,7 +12,7 @@ namespace {
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
 
     /// Returns the exit code: 1 if stdin is not a terminal and a command has failed.
     [[nodiscard]] int run() const override;
@@ -22,9 +22,8 @@ class subcommand final : public subcommand_base {
     bool force_ = false;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "prompt", "Run the commands that you type, or the lines of stdin; the default"},
-      options_{app_, "Time limit for each command, such as 250ms or 5s (default: 5s)"} {
+subcommand::subcommand(CLI::App& app)
+    : subcommand_base{app}, options_{app_, "Time limit for each command, such as 250ms or 5s (default: 5s)"} {
     app_.add_flag("--force", force_, "Run stdin even if it does not start with a command of the server");
     app_.footer(
         "On a terminal, type HELP to see what the prompt offers. Its history is in ~/.valkeyxx_history, or in the file "
@@ -60,6 +59,6 @@ int subcommand::run() const {
 
 }  // namespace valkeyxx::cli::prompt
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_prompt(CLI::App& program) {
-    return std::make_unique<prompt::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_prompt(CLI::App& app) {
+    return std::make_unique<prompt::subcommand>(app);
 }

@@ -44,7 +44,7 @@ std::string json_of(const message& m) {
 
 class pubsub final : public subcommand_base {
   public:
-    explicit pubsub(CLI::App& program);
+    explicit pubsub(CLI::App& app);
 
     /// Publishes, or prints messages until Ctrl-C or until the requested number has arrived. Returns the exit code: 1
     /// if a subscription was refused.
@@ -72,8 +72,8 @@ class pubsub final : public subcommand_base {
     std::string message_;
 };
 
-pubsub::pubsub(CLI::App& program)
-    : subcommand_base{program, "pubsub", "Subscribe to channels, or publish to one"},
+pubsub::pubsub(CLI::App& app)
+    : subcommand_base{app},
       sub_{add("sub", "Subscribe to channels", "CHANNEL")},
       psub_{add("psub", "Subscribe to the channels that match patterns", "PATTERN")},
       ssub_{add("ssub", "Subscribe to shard channels", "CHANNEL")},
@@ -176,6 +176,6 @@ int pubsub::listen() const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_pubsub(CLI::App& program) {
-    return std::make_unique<pubsub>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_pubsub(CLI::App& app) {
+    return std::make_unique<pubsub>(app);
 }

@@ -73,7 +73,7 @@ std::string sample_json(const key_sample& found) {
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
 
     /// Returns 0 if no primary has failed.
     [[nodiscard]] int run() const override;
@@ -84,8 +84,7 @@ class subcommand final : public subcommand_base {
     bool json_ = false;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "sample", "Find the biggest and the most used keys of all primaries"} {
+subcommand::subcommand(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "Without --hot-keys, it looks for big keys. Ctrl-C prints what it has found so far.\n"
         "Example: valkeyxx sample --big-keys --url valkey://127.0.0.1:7000");
@@ -123,6 +122,6 @@ int subcommand::run() const {
 
 }  // namespace valkeyxx::cli::sample
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_sample(CLI::App& program) {
-    return std::make_unique<sample::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_sample(CLI::App& app) {
+    return std::make_unique<sample::subcommand>(app);
 }

@@ -34,7 +34,7 @@ std::string check_count(const std::string& text) {
 
 class scan final : public subcommand_base {
   public:
-    explicit scan(CLI::App& program);
+    explicit scan(CLI::App& app);
 
     /// Writes keys or counts to stdout, until SIGINT, SIGTERM or SIGHUP. Returns the exit code: 0 if all keys were
     /// found.
@@ -58,7 +58,7 @@ class scan final : public subcommand_base {
     CLI::Option* prefix_option_ = nullptr;
 };
 
-scan::scan(CLI::App& program) : subcommand_base{program, "scan", "Print the names of all keys, or count them"} {
+scan::scan(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "A key that exists during the whole scan is found at least once, even if slots move or nodes fail. Prints one "
         "key per line; a key with a line end needs --json. If the scan ends early, stderr shows how to continue it.\n"
@@ -144,6 +144,6 @@ int scan::run(client& nodes, bool one_server) const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_scan(CLI::App& program) {
-    return std::make_unique<scan>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_scan(CLI::App& app) {
+    return std::make_unique<scan>(app);
 }

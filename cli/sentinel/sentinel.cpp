@@ -172,7 +172,7 @@ class successor_watch final : public observer {
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
 
     /// Runs the chosen command, writes its result to stdout, and returns the exit code.
     [[nodiscard]] int run() const override;
@@ -194,8 +194,7 @@ class subcommand final : public subcommand_base {
     bool force_ = false;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "sentinel", "Query the sentinels of a service, or start a failover"} {
+subcommand::subcommand(CLI::App& app) : subcommand_base{app} {
     app_.require_subcommand(1);
     app_.footer("Example: valkeyxx sentinel --url valkey+sentinel://127.0.0.1:26379/mymaster primary");
     connection_.add_cluster(app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s; failover: 60s)");
@@ -296,6 +295,6 @@ int subcommand::failover() const {
 
 }  // namespace valkeyxx::cli::sentinel
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_sentinel(CLI::App& program) {
-    return std::make_unique<sentinel::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_sentinel(CLI::App& app) {
+    return std::make_unique<sentinel::subcommand>(app);
 }

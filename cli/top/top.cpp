@@ -182,7 +182,7 @@ std::chrono::milliseconds time_between_updates(const std::string& text) {
 
 class subcommand final : public subcommand_base {
   public:
-    explicit subcommand(CLI::App& program);
+    explicit subcommand(CLI::App& app);
     [[nodiscard]] int run() const override;
 
   private:
@@ -191,8 +191,7 @@ class subcommand final : public subcommand_base {
     std::int64_t count_ = 0;
 };
 
-subcommand::subcommand(CLI::App& program)
-    : subcommand_base{program, "top", "Show all nodes live, with their load, failovers and slot moves"} {
+subcommand::subcommand(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "Keys: q quits, the arrows scroll, s sorts, e shows all events. Without a terminal, or with --json, it prints "
         "the nodes once, unless --interval or --count is given.\n"
@@ -239,6 +238,6 @@ int subcommand::run() const {
 
 }  // namespace valkeyxx::cli::top
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_top(CLI::App& program) {
-    return std::make_unique<top::subcommand>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_top(CLI::App& app) {
+    return std::make_unique<top::subcommand>(app);
 }

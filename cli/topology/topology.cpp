@@ -55,7 +55,7 @@ std::string complaints_of(const cluster_report& report) {
 
 class topology final : public subcommand_base {
   public:
-    explicit topology(CLI::App& program);
+    explicit topology(CLI::App& app);
 
     /// Writes the topology to stdout; with --watch, again after each change until SIGINT, SIGTERM or SIGHUP. Returns
     /// the exit code: 0 if no information is missing.
@@ -70,8 +70,7 @@ class topology final : public subcommand_base {
     bool watch_ = false;
 };
 
-topology::topology(CLI::App& program)
-    : subcommand_base{program, "topology", "Show the cluster's nodes, shards, slots and replication"} {
+topology::topology(CLI::App& app) : subcommand_base{app} {
     app_.footer(
         "A node is up if it answers a PING at the address that it announces. The list includes nodes that a cluster "
         "does not report to clients, such as "
@@ -127,6 +126,6 @@ std::string topology::shown(const cluster_report& report) const {
 
 }  // namespace valkeyxx::cli
 
-valkeyxx::cli::subcommand_ptr valkeyxx::cli::add_topology(CLI::App& program) {
-    return std::make_unique<topology>(program);
+valkeyxx::cli::subcommand_ptr valkeyxx::cli::define_topology(CLI::App& app) {
+    return std::make_unique<topology>(app);
 }

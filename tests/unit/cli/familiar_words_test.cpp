@@ -1,6 +1,7 @@
 // Command lines as for valkey-cli, and replies as --csv has them.
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,7 +34,12 @@ class familiar_words : public ::testing::Test {
         sentinel.add_subcommand("primary");
     }
 
-    words read(const words& given, bool on_terminal = false) { return cli::own_words(program_, given, on_terminal); }
+    words read(const words& given, bool on_terminal = false) {
+        defined_.clear();
+        return cli::own_words(
+            program_, [this](const std::string& name) { defined_.insert(name); }, given, on_terminal);
+    }
+    [[nodiscard]] bool has_defined(const std::string& name) const { return defined_.contains(name); }
 
   private:
     void add_options(CLI::App& app) {
@@ -45,9 +51,19 @@ class familiar_words : public ::testing::Test {
     }
 
     CLI::App program_;
+    std::set<std::string> defined_;
     std::string text_;
     bool flag_ = false;
 };
+
+TEST_F(familiar_words, need_the_options_of_no_other_subcommand_than_exec_and_their_own) {
+    read({"-p", "7000", "GET", "a"});
+    EXPECT_TRUE(has_defined("exec"));
+    EXPECT_FALSE(has_defined("scan"));
+    read({"-p", "7000", "--scan"});
+    EXPECT_TRUE(has_defined("scan"));
+    EXPECT_FALSE(has_defined("pubsub"));
+}
 
 TEST_F(familiar_words, that_name_a_server_stand_behind_the_subcommand) {
     EXPECT_EQ(read({"-h", "10.0.0.1", "-p", "7000", "GET", "a"}),
