@@ -15,7 +15,7 @@ SYNC_OPS = (1000, 3000)
 BATCH_OPS = (20000, 60000)
 SLOW_OPS = {"cmget100": (2000, 6000), "service": (2000, 6000), "tls_reconnect": (4, 12), "tls_new_client": (1, 3),
             "large_get64k": (100, 300), "large_get1m": (20, 60), "large_get8m": (4, 12), "large_get64m": (1, 3),
-            "large_set8m": (4, 12), "large_set64m": (1, 3)}
+            "large_set8m": (4, 12), "large_set64m": (1, 3), "large_many": (64, 192)}
 INCR_OPS = (5120, 15360)
 EVERYDAY_OPS = (2000, 6000)
 # glibc copies large blocks with `rep movsb`, which Valgrind counts once for each byte. How many copies are that large

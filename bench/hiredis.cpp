@@ -5,6 +5,7 @@
 #    include <hiredis/hiredis_ssl.h>
 #endif
 
+#include <algorithm>
 #include <optional>
 
 #include "c_client.hpp"
@@ -164,8 +165,8 @@ const registration confirmed_by_hand{"hiredis+wait", increment_scenarios, run_wi
 void run_large(job& j) {
     const large_value value{j};
     const auto contexts = hiredis_api::connect(j);
-    std::array words{j.what.writes ? "SET" : "GET", large_value::key.data(), value.bytes.data()};
-    const std::array<std::size_t, 3> sizes{3, large_value::key.size(), value.bytes.size()};
+    std::array words{j.what.writes ? "SET" : "GET", value.key.c_str(), value.bytes.data()};
+    const std::array<std::size_t, 3> sizes{3, value.key.size(), value.bytes.size()};
     j.repeat([&] {
         const c_reply<hiredis_api> reply{static_cast<redisReply*>(
             redisCommandArgv(contexts.front().get(), j.what.writes ? 3 : 2, words.data(), sizes.data()))};
@@ -175,6 +176,26 @@ void run_large(job& j) {
 }
 
 const registration large{"hiredis", large_scenarios, run_large};
+
+void run_many_large(job& j) {
+    auto blocks = large_blocks(j);
+    std::vector<std::vector<c_context<hiredis_api>>> of_thread(large_readers);
+    for (auto& contexts : of_thread) {
+        contexts = hiredis_api::connect(j);
+        for (const auto& context : contexts) context->reader->maxbuf = 0;  // keeps its memory for the next value
+    }
+    j.repeat([&] {
+        read_by_threads(blocks, [&](std::size_t thread, large_block& block) {
+            const c_reply<hiredis_api> reply{static_cast<redisReply*>(
+                redisCommand(of_thread[thread][block.value.node].get(), "GET %s", block.value.key.c_str()))};
+            if (!reply || reply->type != REDIS_REPLY_STRING || reply->len > block.buffer.size()) j.wrong_reply(0);
+            std::copy_n(reply->str, reply->len, block.buffer.data());
+            return reply->len;
+        });
+    });
+}
+
+const registration many_large{"hiredis", {"large_many"}, run_many_large};
 
 /// What a program keeps of a reply, since the reply itself is freed.
 struct copied_reply {

@@ -98,8 +98,8 @@ arguments parse_arguments(int argc, char** argv) {
 // For the runner and for people: the scenarios, then who can run them, then with which version of their library.
 void print_list() {
     for (const scenario& s : all_scenarios())
-        std::printf("scenario %s %s %zu %s %s\n", s.name.data(), name_of(s.shape).data(), s.width, servers_of(s).data(),
-                    title_of(s).c_str());
+        std::printf("scenario %s %s %zu %s %zu %s\n", s.name.data(), name_of(s.shape).data(), s.width,
+                    servers_of(s).data(), s.large_size, title_of(s).c_str());
     for (const driver_entry& d : all_drivers()) std::printf("driver %s %s\n", d.client.data(), d.scenario.data());
     for (const peer_entry& p : all_peer_versions()) std::printf("version %s %s\n", p.client.data(), p.version.data());
     std::printf("missing %s\n", VALKEYXX_BENCH_MISSING);

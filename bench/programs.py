@@ -18,6 +18,7 @@ class Scenario:
     width: int  # commands in a batch or in flight
     servers: str  # see servers_of() in scenarios.cpp
     title: str
+    large_size: int = 0  # bytes of a large value, on average; 0: it has none
 
 
 @dataclass(frozen=True)
@@ -49,7 +50,8 @@ def read_catalogue(programs):
         text = subprocess.run([program, "--list"], capture_output=True, text=True, check=True).stdout
         for kind, *words in (line.split() for line in text.splitlines()):
             if kind == "scenario":
-                scenarios[words[0]] = Scenario(words[0], words[1], int(words[2]), words[3], " ".join(words[4:]))
+                scenarios[words[0]] = Scenario(words[0], words[1], int(words[2]), words[3], " ".join(words[5:]),
+                                               int(words[4]))
             elif kind == "driver":
                 drivers.setdefault((words[1], words[0]), program)
             elif kind == "version":

@@ -4,6 +4,7 @@ from statistics import median
 
 COLUMNS = [  # title, key in a summary, format
     ("ops/s", "ops_per_second", "{:,.0f}"), ("ops/base", "ops_ratio", "{:.2f}"), ("±%", "ops_ratio_spread", "{:.0f}"),
+    ("GB/s", "gigabytes_per_second", "{:.2f}"),
     ("CPU µs/op", "cpu_us", "{:.3f}"), ("CPU/base", "cpu_ratio", "{:.2f}"), ("±%", "cpu_ratio_spread", "{:.0f}"),
     ("Ir/op", "instructions", "{:,.0f}"), ("allocs/op", "allocations", "{:.3f}"),
     ("syscalls/op", "system_calls", "{:.4f}"), ("switches/op", "switches", "{:.2f}"), ("p50 µs", "p50_us", "{:.1f}"),
@@ -23,6 +24,8 @@ def summarize(case, placement, runs, base_runs, costs):
                "width": case.scenario.width, "client": case.client, "placement": placement,
                **{k: median(r[k] for r in runs) for k in ("ops_per_second", "cpu_us", "user_us", "system_us", "switches", "p50_us",
                                                           "p99_us", "p999_us")}, **costs}
+    if case.scenario.large_size:
+        summary["gigabytes_per_second"] = summary["ops_per_second"] * case.scenario.large_size / 1e9
     if base_runs:
         for name, key in (("ops_ratio", "ops_per_second"), ("cpu_ratio", "cpu_us"), ("p50_ratio", "p50_us"),
                           ("p99_ratio", "p99_us")):

@@ -69,6 +69,13 @@ constexpr scenario large(std::string_view name, bool writes, std::size_t kibibyt
     return s;
 }
 
+constexpr scenario large_at_once(std::string_view name, std::size_t width, std::size_t average,
+                                 std::string_view command) {
+    scenario s{name, shape::pipeline, width, true, false, 16, false, command};
+    s.large_size = average;
+    return s;
+}
+
 constexpr scenario everyday(std::string_view name, everyday_command kind, std::string_view command) {
     scenario s{name, shape::pipeline, 100, false, false, service::value_size, false, command};
     s.everyday = kind;
@@ -154,6 +161,7 @@ constexpr std::array table{
     large("large_get64m", false, 65536, "GET of 64 MiB"),
     large("large_set8m", true, 8192, "SET of 8 MiB"),
     large("large_set64m", true, 65536, "SET of 64 MiB"),
+    large_at_once("large_many", 64, 2'500'000, "64 GETs of 1 to 4 MB"),
     with_replica({"replica_get16", shape::sync, 1, false, false, 16}),
     with_replica({"replica_set16", shape::sync, 1, false, true, 16}),
     with_replica({"replica_async1024", shape::async, 1024, false, false, 16}),

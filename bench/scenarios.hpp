@@ -39,7 +39,7 @@ struct scenario {
     bool one_tag = false;    // all keys have the same hash tag
     unsigned updates = 0;    // in a workload of YCSB: percent of the operations
     small_write write = small_write::incr;
-    std::size_t large_size = 0;  // bytes of its only value; 0: it uses the keyspace
+    std::size_t large_size = 0;  // bytes of its large value, or their average; 0: it uses the keyspace
     everyday_command everyday = everyday_command::none;
     std::size_t rate = 0;   // calls a second of all threads, at random times; 0: full load
     std::size_t store = 0;  // not 0: the primary has so many replicas, and all servers sync each write to their disk
