@@ -126,6 +126,10 @@ TEST(examples, pipeline) {
                   "refused: WRONGTYPE\n");
 }
 
+TEST(examples, large_values) {
+    expect_output("large_values", "64 of 64 blocks read\n");
+}
+
 TEST(examples, no_exceptions) {
     expect_output("15_no_exceptions",
                   "hello, radia\n"
