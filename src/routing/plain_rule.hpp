@@ -1,5 +1,5 @@
 // Which commands may begin as plain requests (decision 032): those that need nothing but a node while all is well.
-// What only matters after a failure, such as within(), repeatable() or retry(), is looked at when a request is tracked.
+// repeatable() and retry() matter only after a failure, and within() only sets a deadline.
 #pragma once
 
 #include "command_core/table.hpp"
@@ -15,7 +15,7 @@ namespace valkeyxx::routing {
            command.how == handling::ordinary;
 }
 
-/// The caller checks two more things: a script call needs a connection that has sent its text, and keys of several
+/// plain_features checks two more things: a script call needs a connection that has sent its text, and keys of several
 /// slots need a server without cluster mode.
 /// @param memory  of the caller; nullptr: the command refers to none
 [[nodiscard]] inline bool may_be_plain(const command_facts& command, const detail::call_options& own,

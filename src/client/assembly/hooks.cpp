@@ -83,6 +83,10 @@ void plain_written(engine& e, const command_facts& command, std::string_view byt
     cache_of(e).overwrite(command, bytes);
 }
 
+void write_tracked(engine& e, request& r) noexcept {
+    cache_of(e).go_on_with_write(r);
+}
+
 bool divert(engine& e, request& r, const routing::step& next) {
     return commits_of(e).divert(r, next);
 }

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "client/engine/engine.hpp"
-#include "command_core/keys.hpp"
 #include "command_core/library_calls.hpp"
 #include "features/caching/changed_keys.hpp"
 #include "features/caching/slot_status.hpp"
@@ -61,7 +60,8 @@ const value* cache_front::check_and_find(const encoded_command& c, io::time_poin
 }
 
 void cache_front::submit(request& r, io::time_point now) noexcept try {
-    const value* const reply = writes_.reach(r) ? nullptr : find_untracked(r.bytes(), r.facts(), now);
+    const value* const reply =
+        writes_.reach(r.facts(), r.bytes()) ? nullptr : find_untracked(r.bytes(), r.facts(), now);
     if (reply == nullptr) return engine_.submit_tracked(r);
     engine_.turns().note_hit(now);
     r.take_cached(reply->view());
@@ -94,7 +94,7 @@ bool cache_front::has_order(const request& r) const noexcept {
 }
 
 bool cache_front::answers(request& r) {
-    r.order.follows_write = has_order(r) && writes_.reach(r);
+    r.order.follows_write = has_order(r) && writes_.reach(r.facts(), r.bytes());
     if (r.order.follows_write) return false;
     const value* const reply = find(r.bytes(), r.facts(), io::clock::now());
     if (reply == nullptr) return false;
@@ -127,15 +127,29 @@ bool cache_front::needs_tracking(const command_facts& write) noexcept {
 // later reads do not get the old value. The server's invalidation comes too late for this: after the reply, or on
 // another connection.
 void cache_front::begin_write(request& r) {
-    if (has_order(r)) writes_.add(r, engine_.one_shard());
+    if (has_order(r) && r.wants(demand::for_group)) {
+        std::vector<std::string_view> commands;
+        while (!r.grouped(commands.size()).empty()) commands.push_back(r.grouped(commands.size()));
+        writes_.add_group(&r, commands);
+    } else if (has_order(r)) {
+        writes_.add(&r, r.facts(), r.bytes(), engine_.one_shard());
+    }
     joined_.before_write(r);
     r.order.has_unnamed_keys = overwrite(r);
     r.at_end.add(on_end::tell_cache);
 }
 
+// A script may be sent again after later reads have run. Only those of its declared keys would then be repeated.
+void cache_front::go_on_with_write(request& r) noexcept try {
+    r.at_end.add(on_end::tell_cache);
+    if (has_order(r) && is_users_script(*r.facts().info)) writes_.add(&r, r.facts(), r.bytes(), engine_.one_shard());
+} catch (const std::bad_alloc&) {
+    engine_.cache()->overwrite_all();
+}
+
 void cache_front::ended(request& r, const error* why) noexcept {
     if (r.facts().how == handling::cached) return joined_.ended(r, why);
-    writes_.remove(r);
+    writes_.remove(&r);
     r.order.has_unnamed_keys = false;
     if (!overwrite(r)) return;
     const bool has_tracked_reply = why == nullptr && r.where() == request::place::in_flight && r.wire.on->tracks();

@@ -6,10 +6,9 @@
 #include <string_view>
 
 #include "client/cache/joined_reads.hpp"
-#include "client/cache/open_writes.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/request.hpp"
-#include "command_core/library_calls.hpp"
+#include "features/caching/open_writes.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/stats.hpp>
@@ -51,7 +50,9 @@ class cache_front final : public cache_events {
     [[nodiscard]] bool needs_tracking(const command_facts& write) noexcept;
     /// A tracked write starts. This and the next ones require a cache.
     void begin_write(request& r);
-    /// Drops the replies that a write is known to change. Returns features::changed_keys::unnamed.
+    /// A plain write is tracked from now on.
+    void go_on_with_write(request& r) noexcept;
+    /// Drops the replies that a write is known to change. True: it may change other ones, too.
     bool overwrite(const command_facts& facts, std::string_view bytes) noexcept;
     /// For on_end::tell_cache.
     void ended(request& r, const error* why) noexcept;
@@ -88,7 +89,7 @@ class cache_front final : public cache_events {
 
     engine& engine_;
     joined_reads joined_;
-    open_writes writes_;
+    features::open_writes writes_;
 };
 
 [[nodiscard]] cache_front& cache_of(engine& e) noexcept;

@@ -226,7 +226,8 @@ class request : public timed,
     };
     /// For a plain request, in place of on_reply(): takes its reply, and perhaps those of the plain requests after it.
     /// Stops before a reply that is incomplete, an error, or neither a scalar nor a short array of them. A single
-    /// synchronous call takes only scalars. The requests may be gone when this returns.
+    /// synchronous call takes only scalars, and an asynchronous one nothing that the user's decoder may get. The
+    /// requests may be gone when this returns.
     virtual taken take_replies(const unread_replies& /*offered*/) noexcept { return {}; }
     /// In place of on_reply(), for a request that gets a cached reply before it is tracked.
     virtual void take_cached(reply_view reply) noexcept { on_reply(reply); }

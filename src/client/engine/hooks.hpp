@@ -33,6 +33,8 @@ void submit_cached(engine& e, request& r, io::time_point now) noexcept;
 [[nodiscard]] bool allows_plain(engine& e, const command_facts& command) noexcept;
 /// A client with a cache has written a plain request that is no read.
 void plain_written(engine& e, const command_facts& command, std::string_view bytes) noexcept;
+/// Such a request is tracked from now on.
+void write_tracked(engine& e, request& r) noexcept;
 
 // --- its attempts, and its end ---
 

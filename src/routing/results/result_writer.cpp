@@ -68,16 +68,18 @@ bool result_writer::refer(place at, std::size_t offset, std::span<const resp::no
     return false;
 }
 
-// Each growth copies all earlier replies, so it expects the others to be as long. Memory that is not used stays
-// untouched.
+// Growing copies all replies, so this reserves room for the open commands, at the average size so far.
+void result_writer::reserve_ahead(std::size_t needed, std::size_t open) noexcept try {
+    constexpr std::size_t most = 1U << 20U;
+    const std::size_t average = needed / std::max<std::size_t>(into_->size() - open, 1);
+    into_->bytes_.reserve(needed + std::min(std::min(average, most) * open, most));
+} catch (const std::bad_alloc&) {
+    return;  // the replies so far may still fit
+}
+
 bool result_writer::append(std::string_view replies, std::size_t open) noexcept try {
-    constexpr std::size_t most_ahead = 1U << 20U;
     std::string& bytes = into_->bytes_;
-    const std::size_t needed = bytes.size() + replies.size();
-    if (needed > bytes.capacity()) {
-        const std::size_t average = needed / std::max<std::size_t>(into_->size() - open, 1);
-        bytes.reserve(needed + std::min(std::min(average, most_ahead) * open, most_ahead));
-    }
+    if (replies.size() > bytes.capacity() - bytes.size()) reserve_ahead(bytes.size() + replies.size(), open);
     bytes.append(replies);
     return true;
 } catch (const std::bad_alloc&) {

@@ -103,6 +103,7 @@ class result_writer {
     // The shortest range of bytes that has all texts of the reply.
     static std::string_view texts_of(reply_view reply) noexcept;
     void store_tree(reply_view reply);
+    void reserve_ahead(std::size_t needed, std::size_t open) noexcept;
 
     pipeline_result* into_ = nullptr;
 };

@@ -71,6 +71,22 @@ SCENARIO(plain_options, belong_to_their_command_of_a_pipeline) {
     }
 }
 
+SCENARIO(plain_options, are_not_left_by_a_read_at_a_replica) {
+    client c{settings("read_from=prefer_replica")};
+    pipeline_result results;
+    pipeline reads;
+    reads.add(get("b"));
+    pipeline across_slots;
+    across_slots.add(mget({"a", "b"}));
+    for (int round = 0; round < 20; ++round) {
+        for (const pipeline* const next : {&reads, &reads, &across_slots}) {
+            c.execute(*next, results);
+            EXPECT_EQ(ending_at(results, 0), "ok");
+        }
+    }
+    EXPECT_GT(servers.replica().count_of("GET"), 0);
+}
+
 SCENARIO_FOR(plain_options, end_a_pipeline_at_its_shortest_limit, client_kind kind, synchronous, asynchronous) {
     either_client c{kind, settings()};
     for (const char* name : {"b", "c"}) call(c, get(name)).value();

@@ -24,7 +24,7 @@ class async_result : public completion {
     stored_replies* among_ = nullptr;  // set when a plain request has its reply, which is decoded in run()
     resp::node reply_;                 // the same; otherwise not initialized
     routing::node_id by_;              // the same
-    bool decodes_unlocked_;            // as the receiver, if it is plain; false: its reply makes it tracked
+    bool decodes_unlocked_;            // set by make_plain(); false: the request is tracked when its reply arrives
 };
 
 class async_request : public async_result, public cancellable<async_request>, public request {

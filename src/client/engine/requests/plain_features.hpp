@@ -3,7 +3,7 @@
 // one slot, and of script calls. request_preparer does the same for tracked requests. Requires the engine's lock.
 //
 // The owner of a plain request may be a part of a pipeline, which has no command yet. Sinks may be open, so nothing
-// here uses a connection or ends a request.
+// but choose_publisher() writes to a connection or ends a request.
 #pragma once
 
 #include <cstddef>
@@ -34,9 +34,10 @@ class plain_features {
     /// Either written() or not_written() follows.
     [[nodiscard, gnu::always_inline]] std::size_t choose(request& owner, const command_facts& facts,
                                                          const detail::caller_memory* memory) noexcept {
+        owner.route.read = routing::read_reason::none;  // a part of a pipeline may have that of an earlier command
         return detail::is_plain(facts, {}) ? choose_by_slot(owner, facts) : choose_for_other(owner, facts, memory);
     }
-    /// Precedes choose() for the first message of a run. Unlike the others, it requires that no sink is open.
+    /// Precedes choose() for the first message of a run. Requires that no sink is open.
     void choose_publisher() noexcept;
     [[gnu::always_inline]] void written(request& owner, const command_facts& facts, std::string_view bytes,
                                         const connection& on) noexcept {
@@ -56,7 +57,6 @@ class plain_features {
     static constexpr std::size_t none = node_connections::place_of(routing::no_node, false);
 
     [[nodiscard, gnu::always_inline]] std::size_t choose_by_slot(request& owner, const command_facts& facts) noexcept {
-        owner.route.read = routing::read_reason::none;
         if (context_.closed() || (traces_ && routing::runs_program(facts))) return none;
         if (!facts.info->has(command_flags::readonly)) {
             if (tracks_writes_ || runs_once_) return none;

@@ -122,7 +122,7 @@ bool request_preparer::prepare_special(request& r) {
     if (!accepts_command(r)) return false;
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
     if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]]
-        report_plain_write(r);
+        report_publishing(r);
     engine_.reads().begin_write(r);
     if (!hooks::prepare(engine_, r)) return false;
     if (r.facts().how == handling::refreshes) {
@@ -193,7 +193,7 @@ bool request_preparer::prepare_for_cluster(request& r) {
     return accepts_reach(r);
 }
 
-void request_preparer::report_plain_write(const request& r) {
+void request_preparer::report_publishing(const request& r) {
     const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
     const routing::node_id node = has_own_node         ? routing::no_node
                                   : goes_by_channel(r) ? engine_.router().publisher_for(slot_of_channel(r))

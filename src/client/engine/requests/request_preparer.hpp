@@ -43,7 +43,7 @@ class request_preparer {
     void prepare_blocking(request& r, std::span<const std::string_view> words);
     [[nodiscard]] std::chrono::milliseconds time_to_block(const request& r,
                                                           std::span<const std::string_view> words) const noexcept;
-    void report_plain_write(const request& r);
+    void report_publishing(const request& r);
     [[nodiscard]] bool goes_by_channel(const request& r) const noexcept;
     // These return false if the request has failed.
     [[nodiscard]] bool accepts_options(request& r);

@@ -97,7 +97,7 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
         r.route.attempt.was_sent_to(on.node());
     }
     const bool writes = !r.facts().info->has(command_flags::readonly);
-    if (writes && engine_.settings().cache.enabled) r.at_end.add(on_end::tell_cache);
+    if (writes && engine_.settings().cache.enabled) hooks::write_tracked(engine_, r);
 }
 
 void request_recovery::withheld(request& r) noexcept {
