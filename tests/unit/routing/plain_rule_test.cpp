@@ -5,7 +5,6 @@
 
 #include <array>
 #include <chrono>
-#include <optional>
 #include <string>
 
 #include <valkeyxx/commands.hpp>
@@ -42,7 +41,7 @@ TEST(plain_rule, allows_no_other_option_beside_them) {
     for (const auto& usual : usual_commands()) {
         for (const auto& c : {usual, usual.repeatable(), usual.repeatable().within(1s)}) {
             for (const auto& other : {c.within(0s), c.apart(), c.confirmed_by(0), c.confirmed_by(1), c.exactly_once(),
-                                      c.read(read_from::primary), c.at_most_stale(1s), c.cached(1s)})
+                                      c.read(read_from::primary), c.cached(1s)})
                 EXPECT_FALSE(begins_plain(other)) << c.encoded().name();
         }
     }
@@ -55,7 +54,7 @@ TEST(plain_rule, allows_no_command_that_needs_more_than_a_node) {
     EXPECT_FALSE(begins_plain(blpop("k", 1s)));
     EXPECT_FALSE(begins_plain(program.call()));
     EXPECT_FALSE(begins_plain(get("k").into(buffer)));
-    EXPECT_FALSE(begins_plain(program.call<std::optional<std::string>>({"k"}).into(buffer)));
+    EXPECT_FALSE(begins_plain(get("k").repeatable().at_most_stale(1s)));
     EXPECT_FALSE(begins_plain(set("k", borrowed{buffer}).repeatable()));
 }
 
