@@ -44,7 +44,8 @@ function(valkeyxx_bench_program name)
   valkeyxx_warnings(${name})
 endfunction()
 
-valkeyxx_bench_program(valkeyxx_bench raw_async.cpp raw_everyday.cpp raw_large.cpp raw_pipeline.cpp raw_sync.cpp)
+valkeyxx_bench_program(valkeyxx_bench
+  raw_async.cpp raw_everyday.cpp raw_increments.cpp raw_large.cpp raw_pipeline.cpp raw_sync.cpp)
 
 file(GLOB own_drivers CONFIGURE_DEPENDS driver_*.cpp)
 if(BUILD_SHARED_LIBS)  # it uses internal functions, which a shared library hides

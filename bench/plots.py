@@ -25,7 +25,7 @@ MARGIN = 20
 VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+take", "valkeyxx+coroutine",
             "valkeyxx+awaitable", "valkeyxx+nodelay", "valkeyxx+interval", "valkeyxx+cache", "valkeyxx+once",
             "valkeyxx+tracing", "valkeyxx+replicas", "valkeyxx+pipeline", "asio-post",
-            "hiredis+wait", "valkeyxx+confirmed", "valkeyxx+once+confirmed"}
+            "hiredis+wait", "raw+script+wait", "valkeyxx+confirmed", "valkeyxx+once+confirmed"}
 
 Summary = dict[str, Any]  # as summarize() in report.py returns it
 
