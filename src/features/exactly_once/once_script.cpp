@@ -41,29 +41,19 @@ if #record > 16 then after, reply = read(16) end
 if after == #record - 1 then redis.setresp(3) end
 )";
 
-// A server refuses writes with READONLY, NOREPLICAS, MISCONF and OOM only before the first write of a script. So if it
-// refuses one, nothing has changed; and after one, it does not refuse the record.
+// Reads the clock and the records. Every call runs this, so it makes no function, and converts each number only once.
 //
 // - Servers before version 7 refuse writes after TIME, except with replicate_commands().
-//   Their errors may lack a code, and end with a line end.
-// - A repeated request is a write, too, so that WAIT after it covers the first one. A replica refuses that, and so
-//   does not answer from a record that its new primary may lack.
-// - Whoever repeats a named command may want to keep its record for a shorter time. It then lives as long as before.
-//   Servers before version 7 cannot compare the times themselves (GT).
-// - probe() writes the record without its reply. It tells whether the server takes writes, has memory, and lets the
-//   user write the record. Servers before version 7 cannot be asked for that right.
-// - A request that is out of order gets the server's refusal, if there is one. Otherwise each of many requests for one
-//   key would only learn of it when all before it have failed.
-// - On a full server, keep() first makes a write that needs no memory. After that, the server accepts the record.
-// - A script of the user stands before this text and runs_users_script, and may end inside a long string. So "]]" must
-//   occur in neither.
+// - A script of the user stands before this text, checks_record and runs_users_script, and may end inside a long
+//   string. So "]]" must occur in none of them.
 constexpr std::string_view beginning = R"(
-if redis.replicate_commands then redis.replicate_commands() end
-local latest, kept_for = tonumber(ARGV[2]), tonumber(ARGV[4])
-local time = redis.call('TIME')
-local now = time[1] * 1000 + time[2] / 1000
-if now > latest or latest > now + kept_for / 2 then
-  return {err = string.format('ONCECLOCK %.0f', now)}
+local redis, KEYS, ARGV = redis, KEYS, ARGV
+if not redis.acl_check_cmd and redis.replicate_commands then redis.replicate_commands() end
+local time, kept_for = redis.call('TIME'), ARGV[4] + 0
+local ahead = ARGV[2] - time[1] * 1000
+if ahead < 1000 or ahead > kept_for / 2 then
+  ahead = ahead - time[2] / 1000
+  if ahead < 0 or ahead > kept_for / 2 then return {err = string.format('ONCECLOCK %.0f', ARGV[2] - ahead)} end
 end
 if ARGV[3] == '1' then
   return {err = 'ONCEPROXY it has not run: the server may be a proxy that keeps its keys on different servers. ' ..
@@ -85,6 +75,45 @@ if #number > 16 then
   end
   number = string.sub(number, 1, 16)
 end
+local record = redis.call('GET', record_key)
+local last = record and string.sub(record, 1, 16) or '0000000000000000'
+)";
+
+// The first attempt of a single write, for which the rest of the script would only make functions that it does not
+// call. The condition excludes all that the rest does before a command. If the reply is not a plain one, or the record
+// is refused, the rest goes on with `first_reply`.
+constexpr std::string_view runs_usual_write = R"(
+local protocol, has_run, first_reply = '2'
+if form == '1' and last < number and in_order and last_key > 0 and ARGV[3] ~= '0' and ARGV[7] ~= 'EVAL' then
+  local code = ARGV[6] + 0
+  if code > 0 and code < 30000 and redis.acl_check_cmd and redis.acl_check_cmd('SET', record_key, '') then
+    protocol = ARGV[3]
+    if protocol == '3' then redis.setresp(3) end
+    local reply = redis.pcall(unpack(ARGV, 7))
+    local kind = type(reply)
+    if (kind == 'number' and reply < 2^53 and reply > -2^53 or kind == 'string' or kind == 'table' and reply.ok) and
+        not redis.pcall('SET', record_key, number .. cmsgpack.pack(reply), 'PX', ARGV[4]).err then
+      return reply
+    end
+    has_run, first_reply = true, reply
+  end
+end
+)";
+
+// A server refuses writes with READONLY, NOREPLICAS, MISCONF and OOM only before the first write of a script. So if it
+// refuses one, nothing has changed; and after one, it does not refuse the record.
+//
+// - Errors of servers before version 7 may lack a code, and end with a line end.
+// - A repeated request is a write, too, so that WAIT after it covers the first one. A replica refuses that, and so
+//   does not answer from a record that its new primary may lack.
+// - Whoever repeats a named command may want to keep its record for a shorter time. It then lives as long as before.
+//   Servers before version 7 cannot compare the times themselves (GT).
+// - probe() writes the record without its reply. It tells whether the server takes writes, has memory, and lets the
+//   user write the record. Servers before version 7 cannot be asked for that right.
+// - A request that is out of order gets the server's refusal, if there is one. Otherwise each of many requests for one
+//   key would only learn of it when all before it have failed.
+// - On a full server, keep() first makes a write that needs no memory. After that, the server accepts the record.
+constexpr std::string_view checks_record = R"(
 local function leave_mark()
   if mark then redis.pcall('SET', KEYS[#KEYS - 1], mark, 'PX', ARGV[4]) end
 end
@@ -103,8 +132,6 @@ local function error_in(reply, name)
   end
   return text, string.match(text, '^%S*')
 end
-local record = redis.call('GET', record_key)
-local last = record and string.sub(record, 1, 16) or '0000000000000000'
 if last == number then
   local renewed
   if redis.acl_check_cmd then
@@ -144,26 +171,35 @@ local function keep(value)
   redis.pcall('PEXPIRE', record_key, ARGV[4])
   return error_in(redis.pcall('SET', record_key, value, 'PX', ARGV[4]))
 end
-if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', record_key, '', 'PX', ARGV[4]) then probe() end
+if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', record_key, '') then probe() end
 )";
 
 // - After a write, the server does not check its memory any more. So before a write that needs none, the script finds
 //   out whether the server is full, and then refuses the later commands that need memory itself.
 // - Lua's numbers have 53 bits: a larger counter is read again as a string. Without the right for HGET, the script
-//   subtracts the rounded number from the field, and adds it again.
+//   subtracts the rounded number from the field, and adds it again. Any other reply with such an integer becomes an
+//   error.
 // - While a slot moves, a server does not let a script use a key that is missing. If an earlier command of the same
 //   request may have removed the key, or the server was not told the keys, the request waits until the slot has moved.
 //   Two keys that never exist show that. With many keys, asking for those first is cheaper than comparing the keys.
 // - No script can run EVAL. The only one that comes here calls the hash script, of which this one has a copy.
 constexpr std::string_view runs_commands = R"(
-local protocol = '2'
+local inexact = 'ERR the command has run, but its reply has an integer that the script for exactly-once writes would ' ..
+  'round (2^53 or more): read it with a separate command'
+local function has_rounded(all)
+  for i = 1, #all do
+    local each = all[i]
+    local kind = type(each)
+    if kind == 'number' and math.abs(each) >= 2^53 or kind == 'table' and has_rounded(each) then return true end
+  end
+end
 local function exact(at, rounded)
   local name, key = string.lower(ARGV[at]), ARGV[at + 1]
   if name == 'incr' or name == 'incrby' or name == 'decr' or name == 'decrby' then
     local digits = redis.pcall('GET', key)
-    return type(digits) == 'string' and digits or rounded
+    return type(digits) == 'string' and digits or {err = inexact}
   end
-  if name ~= 'hincrby' then return math.min(rounded, 9223372036854774784) end
+  if name ~= 'hincrby' then return {err = inexact} end
   local field = ARGV[at + 2]
   if redis.acl_check_cmd and redis.acl_check_cmd('HGET', key, field) then return redis.call('HGET', key, field) end
   local sign, opposite = rounded < 0 and '-' or '', rounded < 0 and '' or '-'
@@ -209,7 +245,7 @@ if form == 't' then
   end
 end
 local replies, size, written = {}, 0, false
-local ARGV, run, unpack, type = ARGV, redis.pcall, unpack, type
+local run, unpack, type = redis.pcall, unpack, type
 local last_code, wanted, count, effect
 while at <= all do
   if ARGV[at] ~= last_code then
@@ -229,7 +265,9 @@ while at <= all do
       redis.setresp(tonumber(wanted))
       protocol = wanted
     end
-    if ARGV[at + 1] == 'EVAL' then
+    if has_run then
+      reply = first_reply
+    elseif ARGV[at + 1] == 'EVAL' then
       local KEYS, ARGV = {ARGV[at + 4]}, {unpack(ARGV, at + 5, at + count)}
       reply = select(2, xpcall(function() HASH_SCRIPT end, function(why) return type(why) == 'table' and why or {err = why} end))
     else
@@ -237,12 +275,14 @@ while at <= all do
     end
     local kind = type(reply)
     if kind == 'number' then
-      if reply > 9007199254740991 or reply < -9007199254740991 then reply = exact(at + 1, reply) end
+      if reply >= 2^53 or reply <= -2^53 then reply = exact(at + 1, reply) end
     elseif kind == 'table' and reply.err then
       local code
       why, code = error_in(reply, ARGV[at + 1])
       if code == 'OOM' then full, probed = why, true end
       if code == 'READONLY' or code == 'NOREPLICAS' or code == 'MISCONF' then refused = why end
+    elseif kind == 'table' then
+      if reply[1] ~= nil and has_rounded(reply) then reply = {err = inexact} end
     elseif kind == 'nil' then
       reply = false
     end
@@ -330,8 +370,8 @@ std::string filled_in(std::string_view text, std::string_view placeholder, std::
     return std::string{text}.replace(text.find(placeholder), placeholder.size(), part);
 }
 
-std::string whole_beginning() {
-    return filled_in(beginning, "READ_REPLY", reads_reply);
+std::string whole_beginning(std::string_view shortcut = {}) {
+    return std::string{beginning}.append(shortcut).append(filled_in(checks_record, "READ_REPLY", reads_reply));
 }
 
 once_script with_digest(std::string text) {
@@ -339,9 +379,15 @@ once_script with_digest(std::string text) {
     return {.text = std::move(text), .digest = std::move(digest)};
 }
 
+bool is_bare(reply_view result) noexcept {
+    const value_kind kind = result.kind();
+    return kind == value_kind::integer || kind == value_kind::bulk_string || kind == value_kind::simple_string;
+}
+
 }  // namespace
 
 std::optional<once_status> status_of(reply_view result) noexcept {
+    if (is_bare(result)) return once_status::ran;
     if (result.kind() != value_kind::array || result.empty()) return std::nullopt;
     const std::string_view digit = result[0].text();
     if (digit.size() != 1 || digit[0] < '0' || digit[0] > '3') return std::nullopt;
@@ -351,13 +397,14 @@ std::optional<once_status> status_of(reply_view result) noexcept {
 }
 
 reply_view reply_in(reply_view result) noexcept {
+    if (is_bare(result)) return result;
     const std::size_t at = status_of(result) == once_status::refused ? 2 : 1;
     return at < result.size() ? result[at] : reply_view{};  // Lua cuts off a null at the end
 }
 
 const once_script& the_once_script() {
     static const base::immortal<once_script> script{
-        with_digest(whole_beginning() + filled_in(runs_commands, "HASH_SCRIPT", hash_script_text()))};
+        with_digest(whole_beginning(runs_usual_write) + filled_in(runs_commands, "HASH_SCRIPT", hash_script_text()))};
     return *script;
 }
 

@@ -27,6 +27,7 @@
 // 0 stands for a command of a group that is left out.
 //
 // The result is an error if nothing has run, and otherwise an array: a once_status, and the reply or array of replies.
+// If once_form::one has run now, and its reply is an integer or a string, the result may be just that reply.
 #pragma once
 
 #include <chrono>

@@ -319,6 +319,43 @@ TEST_F(once_unchanged, command_needs_only_its_own_rights_to_its_keys) {
     EXPECT_EQ(size.value(), 1);
 }
 
+template <class T>
+void expect_inexact(const result<T>& done) {
+    ASSERT_FALSE(done);
+    EXPECT_EQ(done.error().executed(), executed::yes);
+    EXPECT_TRUE(done.error().text().contains("would round")) << done.error().text();
+}
+
+TEST_F(once_unchanged, integer_that_lua_would_round_is_an_error) {
+    SKIP_WITHOUT("EXPIRETIME");
+    ask({"SET", "{u}far", "x", "PXAT", "9007199254740993"});
+    ask({"SET", "{u}near", "x", "PXAT", "9007199254740991"});
+    ask({"XADD", "{u}log", "1-1", "f", "v"});
+    ask({"XGROUP", "CREATE", "{u}log", "group", "$", "ENTRIESREAD", "1"});
+    ask({"XSETID", "{u}log", "1-1", "ENTRIESADDED", "9007199254740995"});
+    ask({"XGROUP", "SETID", "{u}log", "group", "$", "ENTRIESREAD", "9007199254740993"});
+    client c = connected();
+    transaction together;
+    const auto distant = together.add(raw("PEXPIRETIME", "{u}far"));
+    const auto exact = together.add(raw<std::int64_t>("PEXPIRETIME", "{u}near"));
+    const auto nested = together.add(raw("XINFO", "GROUPS", "{u}log"));
+    const auto count = together.add(incr("{u}count"));
+    const auto done = c.execute(together);
+    expect_inexact(done[distant]);
+    expect_inexact(done[nested]);
+    EXPECT_EQ(done[exact].value(), 9007199254740991);
+    EXPECT_EQ(done[count].value(), 1);
+}
+
+TEST_F(once_unchanged, large_counter_that_the_user_may_not_get_counts_once_and_is_an_error) {
+    SKIP_WITHOUT("ACL selectors and key permissions");
+    log_in_with({"(~large +incr +evalsha +eval)"});
+    ask({"SET", "large", "9007199254740992"});
+    client c{settings};
+    expect_inexact(c.try_execute(incr("large")));
+    EXPECT_EQ(ask({"GET", "large"}), "9007199254740993");
+}
+
 TEST_F(once_unchanged, user_needs_rights_only_for_the_records_with_its_prefix) {
     settings.once_prefix = "app:once:";
     log_in_with({"~orders", "+incr", server_has("EVAL_RO") ? "+eval_ro" : "+eval"});

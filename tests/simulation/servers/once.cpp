@@ -193,7 +193,9 @@ class script_run {
         for (const auto& words : c_.inner) run_command(words, &words == &c_.inner.back(), replies);
         if (!refused_) refused_ = keep(replies);
         if (!refused_) {
-            c_.out += "*2\r\n:0\r\n" + replies;
+            const bool is_plain = std::string_view{":+$"}.contains(replies.front()) && !replies.starts_with("$-1");
+            const bool is_bare = form() == features::once_form::one && is_plain && !probed_;
+            c_.out += is_bare ? replies : "*2\r\n:0\r\n" + replies;
         } else if (alone || all_or_nothing || refused_->starts_with("READONLY ")) {
             refuse(*refused_);
         } else {
@@ -344,6 +346,10 @@ void find_outcome(call& c) {
 }
 
 void run(call& c) {
+    for (const auto& words : c.inner) {
+        if (!words.empty() && find_command(words[0]) == nullptr)
+            return reply::error(c.out, "ERR the simulated server does not know " + std::string{words[0]});
+    }
     const node::script_runs now{c.n};
     script_run{c}.go();
 }
