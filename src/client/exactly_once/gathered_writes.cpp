@@ -31,10 +31,8 @@ void gathered_writes::add(sharing_write& write) {
     }
     engine_.plain().note_confirmed_write();
     writes_.push_back(&write);
-    calls_.push_back({.command = write.command(),
-                      .options = r.own(),
-                      .waits_for_memory = form_of_group(engine_, r) == features::once_form::with_memory});
-    slots_.insert(r.facts().slot);
+    const bool waits_for_memory = form_of_group(engine_, r) == features::once_form::with_memory;
+    features::gather_call({write.command(), r.own(), waits_for_memory}, calls_, slots_);
     bytes_ += r.bytes().size();
     if (writes_.size() < features::most_sharing_calls && bytes_ < features::most_sharing_bytes) return;
     send();

@@ -55,18 +55,18 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
                                                 std::span<const features::once_member> commands,
                                                 const features::once_name* name) const {
     const config& settings = engine_.settings();
-    const features::once_record record{
+    features::once_record record{
         .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
                                 : once_of(engine_).records.name_of(*reserved_),
         .number = name != nullptr ? 1 : reserved_->number,
         .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
     if (!features::is_script(how)) {
         const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
-        return {{how, record, commands, most}, nullptr, name != nullptr};
+        return {{how, std::move(record), commands, most}, nullptr, name != nullptr};
     }
     const auto script = once_of(engine_).script_with(routing::words_of(commands.front().bytes)[1]);
     const auto database = static_cast<std::uint64_t>(settings.database);
-    return {{how, record, commands, database, *script}, script, name != nullptr};
+    return {{how, std::move(record), commands, database, *script}, script, name != nullptr};
 }
 
 once_call::~once_call() {

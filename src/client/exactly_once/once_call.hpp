@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/container/small_vector.hpp>
+
 #include "client/engine/requests/child_request.hpp"
 #include "client/exactly_once/once_attempts.hpp"
 #include "features/exactly_once/once_records.hpp"
@@ -93,7 +95,7 @@ class once_call final : public substitute, public child_request::parent {
     once_order::place place_;
     once_attempts attempts_;
     features::once_dialogue& dialogue_ = attempts_.dialogue();
-    std::vector<command_id> commands_;
+    boost::container::small_vector<command_id, 4> commands_;
     std::vector<request*> observed_;
     child_request call_{engine_, *this};
     std::unique_ptr<child_request> unrecorded_;  // of a pattern, after its record was refused

@@ -27,8 +27,10 @@ bool may_block(const once_member& command) {
 
 counted_words count_words(std::string_view command) noexcept {
     counted_words c;
-    const auto [end, problem] = std::from_chars(command.data() + 1, command.data() + command.size(), c.count);
-    c.rest = command.substr(static_cast<std::size_t>(end - command.data()) + 2);
+    std::size_t at = 1;
+    for (; at < command.size() && command[at] != '\r'; ++at)
+        c.count = 10 * c.count + static_cast<std::size_t>(command[at] - '0');
+    c.rest = command.substr(at + 2);
     return c;
 }
 

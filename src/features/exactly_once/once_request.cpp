@@ -40,11 +40,14 @@ bool may_publish(const once_script& script, std::span<const std::string_view> wo
            });
 }
 
+// Computes two digits at a time, and no leading zeros.
 std::array<char, time_digits> padded(std::uint64_t n) noexcept {
     std::array<char, time_digits> digits{};
-    for (auto digit = digits.rbegin(); digit != digits.rend(); ++digit) {
-        *digit = static_cast<char>('0' + n % 10);
-        n /= 10;
+    digits.fill('0');
+    for (std::size_t end = time_digits; n != 0 && end != 0; n /= 100, end -= 2) {
+        const auto pair = static_cast<std::uint8_t>(n % 100);
+        digits[end - 2] = static_cast<char>('0' + pair / 10);
+        digits[end - 1] = static_cast<char>('0' + pair % 10);
     }
     return digits;
 }
@@ -53,11 +56,15 @@ std::string_view text_of(const std::array<char, time_digits>& digits) noexcept {
     return {digits.data(), digits.size()};
 }
 
-// Writes the number as a bulk string, after `sign`, and returns the end.
-char* put_number(char* out, std::uint64_t n, std::string_view sign = {}) noexcept {
-    out = resp::put_count(out, '$', sign.size() + resp::decimal_size(n));
-    out = std::copy(sign.begin(), sign.end(), out);
+// Writes the number as a bulk string, and returns the end.
+char* put_number(char* out, std::uint64_t n, bool is_negative = false) noexcept {
+    out = resp::put_count(out, '$', (is_negative ? 1 : 0) + resp::decimal_size(n));
+    if (is_negative) *out++ = '-';
     return resp::put_line_end(resp::put_decimal(out, n));
+}
+
+char* put_text(char* out, std::string_view encoded) noexcept {
+    return std::ranges::copy(encoded, out).out;
 }
 
 void append_bulk(std::string& out, std::string_view text) {
@@ -80,7 +87,7 @@ once_request::once_request(once_form how, once_record record, std::span<const on
     const bool has_setting = how != once_form::one && how != once_form::named;
     std::size_t most = 288 + record_.name.size();  // bytes of the request: the 288 are for what precedes the commands
     std::size_t words = has_setting ? 10 : 9;      // from EVALSHA to the setting, without the keys of the commands
-    std::vector<std::string_view> keys;
+    boost::container::small_vector<std::string_view, 1> keys;
     std::vector<std::string_view> all;  // the words of the last command
     std::vector<std::uint32_t> positions;
     keys.reserve(commands.size());
@@ -112,11 +119,13 @@ once_request::once_request(once_form how, once_record record, std::span<const on
 
     other_words_ = words;
     key_words_ = keys.size();
-    std::ranges::sort(keys_);
-    keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
+    if (keys_.size() > 1) {
+        std::sort(keys_.begin(), keys_.end());
+        keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
+    }
     bytes_.resize(most);
     char* out = resp::put_count(bytes_.data(), '*', words + keys.size());
-    out = resp::put_bulk(out, "EVALSHA");
+    out = put_text(out, "$7\r\nEVALSHA\r\n");
     out = resp::put_bulk(out, script.digest);
     out = put_number(out, keys.size() + 1);
     keys_at_ = static_cast<std::size_t>(out - bytes_.data());
@@ -125,8 +134,7 @@ once_request::once_request(once_form how, once_record record, std::span<const on
     out = resp::put_bulk(out, record_.name);
     out = resp::put_bulk(out, text_of(padded(record_.number)));
     tail_at_ = static_cast<std::size_t>(out - bytes_.data());
-    out = resp::put_bulk(out, text_of(padded(0)));
-    out = resp::put_bulk(out, "2");
+    out = put_text(out, "$16\r\n0000000000000000\r\n$1\r\n2\r\n");  // for set_terms()
     out = put_number(out, static_cast<std::uint64_t>(record_.kept_for.count()));
     const char form_name = static_cast<char>(form_);
     out = resp::put_bulk(out, {&form_name, 1});
@@ -137,8 +145,8 @@ once_request::once_request(once_form how, once_record record, std::span<const on
         for (const once_member& c : commands) {
             const counted_words parts = count_words(c.bytes);
             const auto code = parts.count + static_cast<std::size_t>(effect_of(*c.facts->info));
-            out = put_number(out, code, runs_with_resp2(c.facts->info->id) ? "-" : "");
-            out = std::copy(parts.rest.begin(), parts.rest.end(), out);
+            out = put_number(out, code, runs_with_resp2(c.facts->info->id));
+            out = put_text(out, parts.rest);
         }
     }
     bytes_.resize(static_cast<std::size_t>(out - bytes_.data()));

@@ -11,7 +11,8 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
+
+#include <boost/container/small_vector.hpp>
 
 #include "features/exactly_once/once_member.hpp"
 #include "features/exactly_once/once_script.hpp"
@@ -75,14 +76,14 @@ class once_request {
     [[nodiscard]] once_form form() const noexcept { return form_; }
     [[nodiscard]] const once_record& record() const noexcept { return record_; }
     /// Those of its commands, each once.
-    [[nodiscard]] std::span<const routing::key_id> keys() const noexcept { return keys_; }
+    [[nodiscard]] std::span<const routing::key_id> keys() const noexcept { return {keys_.data(), keys_.size()}; }
 
   private:
     once_record record_;
     const listed_command* first_;
     std::string bytes_;
     std::string shorter_tail_;  // after leave_out()
-    std::vector<routing::key_id> keys_;
+    boost::container::small_vector<routing::key_id, 1> keys_;
     // In `bytes_`: the keys of the commands, the record, and ARGV[2].
     std::size_t keys_at_ = 0;
     std::size_t record_at_ = 0;

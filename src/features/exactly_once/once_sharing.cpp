@@ -1,5 +1,6 @@
 #include "features/exactly_once/once_sharing.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
 
@@ -39,10 +40,23 @@ bool may_share_call(const once_member& command, detail::call_options options) no
            !is_module_id(facts.info->id) && !options.apart() && command.bytes.size() <= most_bytes_of_one;
 }
 
+void gather_call(sharing_call call, std::vector<sharing_call>& all, routing::slot_set& slots) {
+    const std::uint16_t slot = call.command.facts->slot;
+    if (slots.has(slot)) {
+        const auto has_slot = [slot](const sharing_call& other) { return other.command.facts->slot == slot; };
+        if (const auto last = std::find_if(all.rbegin(), all.rend(), has_slot); last != all.rend())
+            last->is_last_of_slot = false;
+    }
+    slots.insert(slot);
+    call.is_last_of_slot = true;
+    all.push_back(call);
+}
+
 void take_group(std::span<const sharing_call> all, std::size_t first, const sharing_scope& scope,
                 std::span<bool> is_taken, std::vector<std::size_t>& group) {
     group.assign(1, first);
     is_taken[first] = true;
+    if (scope.is_cluster && all[first].is_last_of_slot) return;
     const std::uint16_t slot = all[first].command.facts->slot;
     for (std::size_t next = first + 1; next < all.size(); ++next) {
         if (scope.is_cluster && all[next].command.facts->slot != slot) continue;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "features/exactly_once/once_groups.hpp"
+#include "routing/slot_set.hpp"
 
 namespace valkeyxx::features {
 
@@ -20,7 +21,11 @@ struct sharing_call {
     once_member command;
     detail::call_options options;
     bool waits_for_memory = false;  ///< it is retried after OOM
+    bool is_last_of_slot = false;   ///< so take_group() need not search in a cluster
 };
+
+/// Appends the call to `all`, which must have room for it. `slots` has at least the slots of these.
+void gather_call(sharing_call call, std::vector<sharing_call>& all, routing::slot_set& slots);
 
 /// What is known about the servers.
 struct sharing_scope {

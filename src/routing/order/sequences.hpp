@@ -12,8 +12,8 @@
 #include <span>
 #include <unordered_map>
 #include <utility>
-#include <vector>
 
+#include <boost/container/small_vector.hpp>
 #include <boost/intrusive/set.hpp>
 
 #include "routing/order/standing.hpp"
@@ -72,7 +72,7 @@ class sequences {
 
       private:
         friend class sequences;
-        std::vector<link> links_;
+        boost::container::small_vector<link, 1> links_;
         std::uint64_t number_ = 0;
         standing now_;
     };

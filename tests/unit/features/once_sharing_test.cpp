@@ -28,7 +28,8 @@ std::string groups_of(const std::vector<command<value>>& calls, const sharing_sc
                       bool waits_for_memory = false) {
     std::vector<sharing_call> all;
     all.reserve(calls.size());
-    for (const auto& c : calls) all.push_back({member(c.encoded()), c.encoded().options(), waits_for_memory});
+    routing::slot_set slots;
+    for (const auto& c : calls) gather_call({member(c.encoded()), c.encoded().options(), waits_for_memory}, all, slots);
     std::array<bool, most_sharing_calls> is_taken{};
     std::vector<std::size_t> group;
     std::string text;

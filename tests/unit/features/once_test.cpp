@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "routing/request_text.hpp"
+#include "support/wire.hpp"
 
 #include <array>
 #include <valkeyxx/slot.hpp>
@@ -243,6 +244,15 @@ TEST_F(once_attempts, denied_key_is_left_out_once) {
     EXPECT_FALSE(dialogue.refused("NOPERM No permissions to access a key"));
 }
 
+TEST(once_script, integer_or_string_is_the_reply_of_a_command_that_has_run) {
+    for (const char* const wire : {":3\r\n", "+OK\r\n", "$1\r\n1\r\n"}) {
+        const value bare = testing::reply_from(wire);
+        EXPECT_EQ(status_of(bare), once_status::ran) << wire;
+        EXPECT_EQ(value{reply_in(bare)}, bare) << wire;
+    }
+    for (const char* const wire : {"_\r\n", "-ERR x\r\n", "*0\r\n"}) EXPECT_FALSE(status_of(testing::reply_from(wire)));
+}
+
 TEST(once_script, its_clock_error_tells_the_time) {
     EXPECT_EQ(read_clock_error("ONCECLOCK 1700000000123"), 1700000000123ms);
     EXPECT_FALSE(read_clock_error("ONCECLOCK "));
@@ -268,6 +278,16 @@ TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
     const auto next = records.take(7);
     EXPECT_EQ(records.name_of(next), name);
     EXPECT_EQ(next.number, 2U);
+}
+
+TEST(once_records, have_the_names_that_stored_records_have) {
+    once_records records{0x0123'4567'89ab'cdefU, "app:"};
+    const std::uint16_t slot = key_slot("0");
+    const auto first = records.take(slot);
+    EXPECT_EQ(records.take(slot_count - 1).index, 0U);
+    EXPECT_EQ(records.name_of(records.take(slot)), "app:{0}:0123456789abcdef:1");
+    EXPECT_EQ(records.name_of(first), "app:{0}:0123456789abcdef:0");
+    EXPECT_EQ(named_record("app:", slot, "order"), "app:{0}:name:order");
 }
 
 TEST(once_records, record_is_not_reused_while_later_requests_name_it) {
