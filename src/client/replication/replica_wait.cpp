@@ -4,13 +4,12 @@
 #include <cassert>
 #include <chrono>
 #include <new>
-#include <string_view>
+#include <string>
 #include <utility>
 
 #include "base/brief_error.hpp"
 #include "client/connection/connection.hpp"
 #include "client/connection/wrapped_command.hpp"
-#include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/replication/confirmation_rules.hpp"
@@ -183,10 +182,6 @@ void replica_wait::ask() noexcept {
 
 void replica_wait::send(io::time_point now) {
     const auto time = std::max(std::chrono::ceil<std::chrono::milliseconds>(slice(now)), 1ms);  // 0 would be no limit
-    const std::string replicas = std::to_string(prompts_ ? more_than_any_has : lowest_);
-    const std::string limit = std::to_string(time.count());
-    command_.clear();
-    resp::append_command(command_, std::array<std::string_view, 3>{"WAIT", replicas, limit});
     wait_error_.reset();
     info_error_.reset();
     has_offsets_ = needs_offsets_;
@@ -194,7 +189,8 @@ void replica_wait::send(io::time_point now) {
     const std::string info_bytes =
         has_info_ ? routing::query_of(routing::question::info_replication).bytes : std::string{};
     if (has_offsets_) on_->ask_replicas(info_bytes);
-    on_->ask_replicas(command_);
+    routing::wait_room room{};
+    on_->ask_replicas(routing::wait_command(room, prompts_ ? more_than_any_has : lowest_, time));
     // An idle server notices the end of the time only when data arrives.
     if (rounds_ != 0) on_->last_question_blocks(now + time, prompts_ ? std::optional{now + time + 1ms} : std::nullopt);
     if (has_info_) on_->ask_replicas(info_bytes);

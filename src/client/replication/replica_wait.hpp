@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "client/connection/connection.hpp"
@@ -169,7 +168,6 @@ class replica_wait final : public replica_listener, public request_holder, priva
     bool has_offsets_ = false;
     bool has_info_ = false;
     bool prompts_ = false;  // WAIT would return at once: it has to ask for more replicas, so that they report
-    std::string command_;
     std::optional<topology::replica_offsets> offsets_;
     std::optional<error> wait_error_;
     std::optional<error> info_error_;

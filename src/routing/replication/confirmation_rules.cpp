@@ -1,11 +1,13 @@
 #include "routing/replication/confirmation_rules.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <new>
 #include <string>
 
 #include "base/brief_error.hpp"
 #include "command_core/module_table.hpp"
+#include "resp/encoder.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/replication/script_proof.hpp"
@@ -150,6 +152,13 @@ error needs_info(const error& refusal) noexcept try {
                   .server_code = std::string{refusal.server_code()}}};
 } catch (const std::bad_alloc&) {
     return refusal;
+}
+
+std::string_view wait_command(wait_room& room, int replicas, std::chrono::milliseconds limit) noexcept {
+    char* out = std::ranges::copy(std::string_view{"*3\r\n$4\r\nWAIT\r\n"}, room.data()).out;
+    for (const auto n : {static_cast<std::uint64_t>(replicas), static_cast<std::uint64_t>(limit.count())})
+        out = resp::put_line_end(resp::put_decimal(resp::put_count(out, '$', resp::decimal_size(n)), n));
+    return {room.data(), out};
 }
 
 error too_few_replicas(int answered, int wanted) {

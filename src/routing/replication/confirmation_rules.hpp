@@ -1,6 +1,8 @@
 // Which writes wait for replicas, and whether WAIT says anything about them. See decision 030.
 #pragma once
 
+#include <array>
+#include <chrono>
 #include <optional>
 #include <string_view>
 
@@ -50,6 +52,10 @@ namespace valkeyxx::routing {
 [[nodiscard]] error needs_info(const error& refusal) noexcept;
 /// The error of a write that has run, and that too few replicas have confirmed in time.
 [[nodiscard]] error too_few_replicas(int answered, int wanted);
+
+using wait_room = std::array<char, 72>;
+/// WAIT, encoded in `room`. Requires that no number is negative.
+[[nodiscard]] std::string_view wait_command(wait_room& room, int replicas, std::chrono::milliseconds limit) noexcept;
 /// The error of a write that has run, and whose confirmation has failed for this reason.
 [[nodiscard]] error unconfirmed(const error& why) noexcept;
 

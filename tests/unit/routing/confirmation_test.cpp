@@ -25,6 +25,13 @@ int replicas_of(const command<R>& c, int of_client) {
     return replicas_for(c.encoded().facts(), c.encoded().options(), of_client);
 }
 
+TEST(wait_command, has_room_for_the_largest_numbers) {
+    wait_room room{};
+    EXPECT_EQ(wait_command(room, 1, 500ms), raw("WAIT", "1", "500").encoded().bytes());
+    EXPECT_EQ(wait_command(room, 2'147'483'647, std::chrono::milliseconds::max()),
+              raw("WAIT", "2147483647", "9223372036854775807").encoded().bytes());
+}
+
 TEST(replicas_for, takes_the_number_of_the_call_before_that_of_the_client) {
     const auto write = raw("INCR", "n");
     EXPECT_EQ(replicas_of(write, 0), 0);
