@@ -121,7 +121,7 @@ auto once_attempts::effect_of(reply_view reply) noexcept -> effect {
     if (is_refused) return effect::perhaps_none;  // a script that has got by without writes
     if (status && shared_by_ != nullptr && !shared_by_->end_failed_calls(features::reply_in(reply)))
         return effect::none;
-    const bool has_not_run = !status || (is_single() && features::reply_in(reply).is_error());
+    const bool has_not_run = !status || (is_single() && features::has_failed(features::reply_in(reply)));
     return has_not_run ? effect::none : effect::replicated;
 }
 

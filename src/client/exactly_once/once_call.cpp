@@ -159,7 +159,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         return whole_.on_reply(result);
     }
     const auto status = features::status_of(result);
-    if (!status) {
+    if (!status || (!result.is_aggregate() && dialogue_.form() != features::once_form::one)) {
         fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
         return;
     }

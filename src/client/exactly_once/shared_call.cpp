@@ -158,7 +158,7 @@ void shared_call::give_up(std::size_t nth, giving_up why) noexcept {
 
 // If the others have been given up, the last member waits for the replicas in their place.
 bool shared_call::end_failed_calls(reply_view replies) noexcept try {
-    const auto has_failed = [](reply_view own) { return own.is_error() && !features::is_size_error(own.text()); };
+    using features::has_failed;
     if (replies.size() != members_.size()) return true;
     if (std::all_of(replies.begin(), replies.end(), has_failed)) return false;
     std::size_t nth = 0;

@@ -457,6 +457,10 @@ bool is_proxy_error(std::string_view error) noexcept {
     return error.starts_with("ONCEPROXY ");
 }
 
+bool has_failed(reply_view own) noexcept {
+    return own.is_error() && !is_size_error(own.text()) && !own.text().starts_with("ERR the command has run, ");
+}
+
 bool is_size_error(std::string_view error) noexcept {
     return error.starts_with("ONCESIZE ");
 }

@@ -116,6 +116,8 @@ bool is_record_refused(const error& why);
 bool is_proxy_error(std::string_view error) noexcept;
 /// Whether this error stands for a reply that was left out because of its size.
 bool is_size_error(std::string_view error) noexcept;
+/// For the reply to one command. Some errors only take the place of the reply of a command that has run.
+bool has_failed(reply_view own) noexcept;
 
 /// The server's clock, if this is the error for a request whose time is over, or too far ahead. Milliseconds since
 /// 1970.

@@ -257,6 +257,17 @@ TEST_F(once_sharing, write_that_fails_at_the_server_does_not_wait_for_replicas) 
     EXPECT_EQ(c->run({raw("INCR", "text"), raw("INCR", "text")}), texts(2, "ERR for INCR"));
 }
 
+TEST_F(once_sharing, write_whose_reply_would_be_rounded_waits_for_replicas) {
+    settings.confirmed_by = 2;
+    settings.command_timeout = stretched(500ms);
+    const auto c = connected();
+    const auto write = raw("BITFIELD", "bits", "INCRBY", "i64", "0", "9007199254740993");
+    for (const std::size_t together : {1U, 2U}) {
+        for (const std::string& ending : c->run(std::vector(together, write)))
+            EXPECT_TRUE(ending.starts_with("timed_out")) << ending;
+    }
+}
+
 TEST_F(once_sharing, request_that_is_larger_than_the_limit_runs_when_nothing_else_does) {
     settings.max_bytes_in_flight = 600;
     settings.when_full = full_policy::wait;
