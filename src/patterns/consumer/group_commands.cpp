@@ -1,5 +1,8 @@
 #include "patterns/consumer/group_commands.hpp"
 
+#include <array>
+#include <span>
+
 #include "base/immortal.hpp"
 #include "command_core/digest.hpp"
 #include "command_core/library_calls.hpp"
@@ -277,6 +280,11 @@ const char* action_for(job_state state) noexcept {
     }
 }
 
+// A part of a reply that is not copied.
+struct reply_part {
+    reply_view view;
+};
+
 }  // namespace
 
 group_commands::group_commands(std::string stream, std::string group, const consumer_options& options,
@@ -286,12 +294,16 @@ group_commands::group_commands(std::string stream, std::string group, const cons
       options_{options},
       name_{"valkeyxx:1:" + std::to_string(options.lease.count()) + ':' + options.label + ':' + std::string{token}} {}
 
-command<value> group_commands::call(const script& code, std::vector<std::string> arguments,
+command<value> group_commands::call(const script& code, const std::vector<std::string>& arguments,
                                     bool with_dead_letters) const {
-    std::vector<std::string> keys{stream_};
-    if (with_dead_letters) keys.push_back(dead_letter_stream(stream_));
-    arguments.insert(arguments.begin(), {group_, name_});
-    return for_pattern(code.call(keys, arguments)).within(options_.timeout);
+    const std::string dead = with_dead_letters ? dead_letter_stream(stream_) : "";
+    const std::array<std::string_view, 2> keys{stream_, dead};
+    std::vector<std::string_view> all;
+    all.reserve(2 + arguments.size());
+    all.insert(all.end(), {group_, name_});
+    all.insert(all.end(), arguments.begin(), arguments.end());
+    return for_pattern(code.call(std::span<const std::string_view>{keys.data(), with_dead_letters ? 2U : 1U}, all))
+        .within(options_.timeout);
 }
 
 command<take_reply> group_commands::take(const take_request& wanted, bool one_suspect, const held_jobs& held) const {
@@ -305,7 +317,7 @@ command<take_reply> group_commands::take(const take_request& wanted, bool one_su
                                            std::to_string(options_.max_attempts), one_suspect ? "1" : "0", owner, id});
         for (const auto& one : held) arguments.push_back(one->entry.id);
     }
-    return call(*code, std::move(arguments)).as<take_reply>();
+    return call(*code, arguments).as<take_reply>();
 }
 
 command<void> group_commands::await_entry(const std::string& after_id, std::chrono::milliseconds time) const {
@@ -318,8 +330,9 @@ command<void> group_commands::await_entry(const std::string& after_id, std::chro
 command<std::vector<std::string>> group_commands::acknowledge(const held_jobs& jobs) const {
     static const base::immortal<script> code{acknowledge_lua};
     std::vector<std::string> arguments{options_.delete_finished ? "1" : "0"};
+    arguments.reserve(1 + jobs.size());
     for (const auto& one : jobs) arguments.push_back(one->entry.id);
-    return call(*code, std::move(arguments)).repeatable().as<std::vector<std::string>>();
+    return call(*code, arguments).repeatable().as<std::vector<std::string>>();
 }
 
 command<entry_problems> group_commands::update(const held_jobs& jobs) const {
@@ -336,7 +349,7 @@ command<entry_problems> group_commands::update(const held_jobs& jobs) const {
                          {action_for(one->state), one->entry.id, one->has_outcome() ? digest_of(one->entry) : "",
                           std::to_string(one->entry.attempt), std::to_string(pause.count()), one->reason});
     }
-    return call(*code, std::move(arguments), has_dead).repeatable().as<entry_problems>();
+    return call(*code, arguments, has_dead).repeatable().as<entry_problems>();
 }
 
 command<entry_problems> group_commands::leave() const {
@@ -357,16 +370,22 @@ command<std::int64_t> group_commands::count_dead() const {
 
 namespace valkeyxx {
 
+template <>
+struct reply_to<patterns::consuming::reply_part> {
+    static result<patterns::consuming::reply_part> from(reply_view v) { return patterns::consuming::reply_part{v}; }
+};
+
 result<patterns::consuming::take_reply> reply_to<patterns::consuming::take_reply>::from(reply_view v) {
     using namespace patterns::consuming;
     using fields = decltype(job::fields);
     using position = std::optional<check_position>;
-    auto parts = decode<std::tuple<value, entry_problems, std::string, position, bool, int>>(v);
+    auto parts = decode<std::tuple<reply_part, entry_problems, std::string, position, bool, int>>(v);
     if (!parts) return parts.error();
     auto& [entries, problems, last_id, goes_on, met_suspect, group] = *parts;
     take_reply reply{
         {}, std::move(problems), std::move(last_id), std::move(goes_on), met_suspect, static_cast<group_state>(group)};
-    for (const reply_view entry : entries.view()) {
+    reply.taken.reserve(entries.view.size());
+    for (const reply_view entry : entries.view) {
         held_job& one = *reply.taken.emplace_back(std::make_shared<held_job>());
         one.is_known_by_id = entry.size() == 2;  // as XREADGROUP has returned it
         if (one.is_known_by_id) {

@@ -77,7 +77,7 @@ class group_commands {
     [[nodiscard]] command<std::int64_t> count_dead() const;
 
   private:
-    [[nodiscard]] command<value> call(const script& code, std::vector<std::string> arguments,
+    [[nodiscard]] command<value> call(const script& code, const std::vector<std::string>& arguments,
                                       bool with_dead_letters = false) const;
 
     std::string stream_;

@@ -50,7 +50,7 @@ job_ledger::job_ledger(std::size_t streams, const consumer_options& options)
       held_(streams) {}
 
 int job_ledger::reserve(std::size_t stream, int most) {
-    const int room = concurrency_ - static_cast<int>(held_[stream].size());
+    const int room = concurrency_ - static_cast<int>(held_[stream].size()) + acknowledging_;
     if (room <= 0) return 0;
     if (std::find(asking_.begin(), asking_.end(), stream) == asking_.end()) asking_.push_back(stream);
     if (free_ == 0 || asking_.front() != stream) return 0;
@@ -67,12 +67,17 @@ std::optional<std::size_t> job_ledger::next_in_line() const noexcept {
 
 held_jobs job_ledger::admit(int reserved, const held_jobs& taken) {
     held_jobs to_run;
+    to_run.reserve(taken.size());
+    // The IDs of such jobs only rise.
+    const auto is_known = [](const auto& one) { return one->is_known_by_id; };
+    const auto are_known = [&](const held_jobs& jobs) { return std::ranges::all_of(jobs, is_known); };
+    const bool are_new = are_known(taken) && std::ranges::all_of(held_, are_known);
     for (const auto& one : taken) {
         held_jobs& held = held_[one->stream];
         const auto is_same = [&](const auto& old) {
             return old->entry.id == one->entry.id && old->entry.fields == one->entry.fields;
         };
-        if (std::any_of(held.begin(), held.end(), is_same)) continue;  // a failover has lost its first delivery
+        if (!are_new && std::ranges::any_of(held, is_same)) continue;  // a failover has lost its first delivery
         // Two streams have taken one at the same time. The next check finds this one again, as after a lost reply.
         if (one->is_suspect && std::exchange(runs_a_suspect_, true)) continue;
         held.push_back(one);
@@ -169,8 +174,19 @@ job_ledger::late_jobs job_ledger::interrupt_late(std::chrono::steady_clock::time
     return late;
 }
 
+bool job_ledger::acknowledging(std::size_t jobs) noexcept {
+    if (held_.size() == 1 && !has_failed_to_acknowledge_) acknowledging_ = static_cast<int>(jobs);
+    return acknowledging_ > 0;
+}
+
+void job_ledger::acknowledged(bool has_succeeded) noexcept {
+    acknowledging_ = 0;
+    has_failed_to_acknowledge_ = !has_succeeded;
+}
+
 void job_ledger::forget(const held_jobs& settled) {
-    for (const auto& one : settled) std::erase(held_[one->stream], one);
+    for (const auto& one : settled) one->is_forgotten = true;
+    for (held_jobs& jobs : held_) std::erase_if(jobs, [](const auto& one) { return one->is_forgotten; });
 }
 
 }  // namespace valkeyxx::patterns::consuming

@@ -35,6 +35,7 @@ struct held_job {
     bool is_suspect = false;                               ///< its last consumer has died, perhaps of it
     job_state state = job_state::running;
     std::string reason = {};  ///< why it is dead
+    bool is_forgotten = false;
 
     [[nodiscard]] bool has_outcome() const noexcept { return state >= job_state::given_back; }
 };
@@ -55,7 +56,8 @@ inline constexpr int largest_batch = 100;
 [[nodiscard]] int next_batch(int last, bool was_answered) noexcept;
 
 /// At most `concurrency` jobs run, and each stream has at most so many that are not settled. So a shard that takes no
-/// acknowledgements does not use up the room of other streams.
+/// acknowledgements does not use up the room of other streams. A single stream may have twice as many: see
+/// acknowledging().
 class job_ledger {
   public:
     job_ledger(std::size_t streams, const consumer_options& options);
@@ -73,6 +75,11 @@ class job_ledger {
     void give_back(held_job& one) noexcept;
     /// Returns the dead jobs of the stream, which are then `postponed`.
     held_jobs postpone_dead(std::size_t stream);
+    /// An acknowledgement of so many jobs is being sent. If there is no other stream, it leaves their room to the next
+    /// entries, so that both commands share a round trip. After a failure it does not, until one has succeeded.
+    /// Returns whether it does.
+    bool acknowledging(std::size_t jobs) noexcept;
+    void acknowledged(bool has_succeeded) noexcept;
     /// The server knows their outcomes.
     void forget(const held_jobs& settled);
 
@@ -109,6 +116,8 @@ class job_ledger {
     std::chrono::milliseconds job_timeout_;
     bool runs_a_suspect_ = false;
     int free_;
+    int acknowledging_ = 0;
+    bool has_failed_to_acknowledge_ = false;
     std::vector<held_jobs> held_;
     std::vector<std::size_t> asking_;
     struct {

@@ -55,21 +55,25 @@ time_point lease_keeper::renewal() {
 
 task<result<void>> lease_keeper::acknowledge() {
     held_jobs done;
-    jobs_.use([&](job_ledger& ledger) {
+    const bool leaves_room = jobs_.use([&](job_ledger& ledger) {
         for (const auto& one : ledger.of(stream_)) {
             if (is_done_by_id(*one)) done.push_back(one);
         }
+        return ledger.acknowledging(done.size());
     });
     if (done.empty()) co_return result<void>{};
-    const auto request = commands_.acknowledge(done);
-    const auto others = co_await state_.tasks->send(request, state_.out_of_time);
-    if (!others) co_return others.error();
+    auto sending = state_.tasks->send(commands_.acknowledge(done), state_.out_of_time);
+    if (leaves_room) jobs_.room[stream_].announce();
+    const auto others = co_await sending;
     jobs_.use([&](job_ledger& ledger) {
+        ledger.acknowledged(others.has_value());
+        if (!others) return;
         for (const auto& one : done) one->is_known_by_id = !std::ranges::contains(*others, one->entry.id);
         std::erase_if(done, [](const auto& one) { return !one->is_known_by_id; });
         ledger.forget(done);
     });
-    jobs_.room[stream_].announce();
+    if (!others) co_return others.error();
+    if (!leaves_room) jobs_.room[stream_].announce();
     if (others->empty()) co_return result<void>{};
     co_return co_await update(has_other_outcome);
 }
@@ -111,7 +115,7 @@ task<result<void>> lease_keeper::update(bool (*wanted)(const held_job&)) {
 }
 
 task<result<void>> lease_keeper::send(command<entry_problems> request) {
-    const auto problems = co_await state_.tasks->send(request, state_.out_of_time);
+    const auto problems = co_await state_.tasks->send(std::move(request), state_.out_of_time);
     if (!problems) co_return problems.error();
     jobs_.use([&](job_ledger& ledger) {
         for (const auto& [id, what, is_lost] : *problems) ledger.end_lease(stream_, id, is_lost);

@@ -16,18 +16,19 @@ class change {
   public:
     [[nodiscard]] event next() {
         const std::lock_guard lock{mutex_};
+        if (!next_.can_be_set()) next_ = event{};
         return next_;
     }
     void announce() {
         std::unique_lock lock{mutex_};
-        const event awaited = std::exchange(next_, event{});
+        const event awaited = std::exchange(next_, event::never());
         lock.unlock();
         awaited.set();
     }
 
   private:
     std::mutex mutex_;
-    event next_;
+    event next_ = event::never();  // until a task asks for it
 };
 
 class shared_ledger {

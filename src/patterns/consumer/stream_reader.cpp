@@ -93,11 +93,11 @@ task<int> stream_reader::await_room(int most) {
 }
 
 task<result<take_reply>> stream_reader::take(take_request wanted) {
-    const auto request = jobs_.use(
+    auto request = jobs_.use(
         [&](job_ledger& ledger) { return commands_.take(wanted, !ledger.runs_a_suspect(), ledger.of(stream_)); });
     const time_point sent = now();
     // A stop does not cancel it: what it takes has to be given back afterwards.
-    auto reply = co_await state_.tasks->send(request, state_.out_of_time);
+    auto reply = co_await state_.tasks->send(std::move(request), state_.out_of_time);
     if (!reply) {
         hand_out(wanted.count, {});
         co_return reply;
@@ -117,7 +117,7 @@ task<result<take_reply>> stream_reader::take(take_request wanted) {
 
 void stream_reader::hand_out(int reserved, const held_jobs& taken) {
     const held_jobs to_run = jobs_.use([&](job_ledger& ledger) { return ledger.admit(reserved, taken); });
-    for (const auto& one : to_run) workers_.submit(one);
+    workers_.submit(to_run);
     jobs_.offer_room();
     if (taken.empty()) return;
     jobs_.outcomes[stream_].announce();

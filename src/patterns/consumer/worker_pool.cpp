@@ -8,17 +8,24 @@
 
 namespace valkeyxx::patterns::consuming {
 
-void worker_pool::submit(const std::shared_ptr<held_job>& one) {
-    if (state_.stopping.is_set()) return give_back(*one);
-    std::unique_lock lock{mutex_};
-    ready_.push_back(one);
-    const bool lacks_worker = ++unfinished_ > workers_;
-    if (idle_.empty()) {
-        lock.unlock();
-        if (lacks_worker) vacancy_.announce();
+void worker_pool::submit(const held_jobs& jobs) {
+    if (jobs.empty()) return;
+    if (state_.stopping.is_set()) {
+        for (const auto& one : jobs) give_back(*one);
         return;
     }
-    const event worker = idle_.back();
+    std::unique_lock lock{mutex_};
+    ready_.insert(ready_.end(), jobs.begin(), jobs.end());
+    unfinished_ += jobs.size();
+    const bool lacks_workers = unfinished_ > workers_ && std::cmp_less(workers_, int{state_.options.concurrency});
+    wake_next(lock);
+    if (lacks_workers) vacancy_.announce();
+}
+
+void worker_pool::wake_next(std::unique_lock<std::mutex>& lock) {
+    if (is_waking_ || ready_.empty() || idle_.empty()) return lock.unlock();
+    is_waking_ = true;
+    const event worker = std::move(idle_.back());
     idle_.pop_back();
     lock.unlock();
     worker.set();
@@ -31,23 +38,26 @@ std::size_t worker_pool::take_vacancies() {
 }
 
 void worker_pool::give_back_waiting() {
-    while (const auto one = next_job(event::never())) give_back(*one);
+    event unused = event::never();
+    while (const auto one = next_job(unused)) give_back(*one);
 }
 
-std::shared_ptr<held_job> worker_pool::next_job(const event& has_work) {
-    const std::lock_guard lock{mutex_};
+std::shared_ptr<held_job> worker_pool::next_job(event& has_work) {
+    const bool was_woken = std::exchange(has_work, event::never()).can_be_set();
+    std::unique_lock lock{mutex_};
+    if (was_woken) is_waking_ = false;
     if (ready_.empty()) {
-        idle_.push_back(has_work);
+        has_work = idle_.emplace_back();
         return nullptr;
     }
     auto first = std::move(ready_.front());
     ready_.pop_front();
+    wake_next(lock);
     return first;
 }
 
 task<> worker_pool::work(const detail::user_function<void, job>& function) {
-    for (;;) {
-        const event has_work;
+    for (event has_work = event::never();;) {
         const auto next = next_job(has_work);
         if (state_.stopping.is_set()) {
             if (!next) co_return;

@@ -16,8 +16,8 @@ class worker_pool {
   public:
     worker_pool(run_state& state, shared_ledger& jobs) : state_{state}, jobs_{jobs} {}
 
-    /// After a stop, it gives the job back.
-    void submit(const std::shared_ptr<held_job>& one);
+    /// After a stop, it gives the jobs back.
+    void submit(const held_jobs& jobs);
     /// How many more workers the jobs need. The caller starts them.
     [[nodiscard]] std::size_t take_vacancies();
     /// Is set when there may be more of them. Take it before take_vacancies().
@@ -30,8 +30,10 @@ class worker_pool {
     task<> watch_times();
 
   private:
-    /// If there is none, the event is set when one comes.
-    std::shared_ptr<held_job> next_job(const event& has_work);
+    /// If there is none, it makes an event that is set when one comes. Pass that again after the wait.
+    std::shared_ptr<held_job> next_job(event& has_work);
+    /// Wakes one worker at a time, which wakes the next one if jobs are left. So short jobs need few wake-ups.
+    void wake_next(std::unique_lock<std::mutex>& lock);
     void give_back(held_job& one);
     void record(held_job& one, const result<void>& outcome);
 
@@ -40,6 +42,7 @@ class worker_pool {
     std::mutex mutex_;
     std::deque<std::shared_ptr<held_job>> ready_;
     std::vector<event> idle_;
+    bool is_waking_ = false;
     std::size_t workers_ = 0;
     std::size_t unfinished_ = 0;  // jobs that are ready or run
     change vacancy_;

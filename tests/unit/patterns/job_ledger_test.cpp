@@ -32,10 +32,29 @@ TEST(job_ledger, unacknowledged_job_holds_up_only_its_own_stream) {
     job_ledger ledger{2, {}};
     const held_jobs first = ledger.admit(ledger.reserve(0), entry_of(0));
     ledger.succeed(*first.at(0));
+    ledger.acknowledging(1);
     EXPECT_EQ(ledger.reserve(0), 0);
     EXPECT_EQ(ledger.reserve(1), 1);
     EXPECT_TRUE(ledger.admit(1, {}).empty());
     ledger.forget(first);
+    EXPECT_EQ(ledger.reserve(0), 1);
+}
+
+TEST(job_ledger, single_stream_takes_entries_during_an_acknowledgement_unless_the_last_one_has_failed) {
+    job_ledger ledger{1, {}};
+    const held_jobs first = ledger.admit(ledger.reserve(0), entry_of(0));
+    ledger.succeed(*first.at(0));
+    EXPECT_EQ(ledger.reserve(0), 0);
+    ledger.acknowledging(1);
+    const held_jobs second = ledger.admit(ledger.reserve(0), entry_of(0, "next"));
+    EXPECT_EQ(ledger.reserve(0), 0);
+    ledger.succeed(*second.at(0));
+    EXPECT_EQ(ledger.reserve(0), 0);
+    ledger.acknowledged(false);
+    ledger.acknowledging(2);
+    EXPECT_EQ(ledger.reserve(0), 0);
+    ledger.acknowledged(true);
+    ledger.forget({first.at(0), second.at(0)});
     EXPECT_EQ(ledger.reserve(0), 1);
 }
 
