@@ -20,7 +20,7 @@ answer answer_with(result<cached_text> text, time_point valid_at = now()) {
     return {{std::move(text)}, valid_at};
 }
 
-result<void> deliver(const detail::cache_query& query, const cached_text& text) {
+result<void> deliver(const detail::cache_query& query, std::optional<std::string_view> text) {
     try {
         return text ? query.deliver(*text) : result<void>{};
     } catch (...) {
@@ -28,16 +28,50 @@ result<void> deliver(const detail::cache_query& query, const cached_text& text) 
     }
 }
 
+// False: get_after() finds out why not.
+bool delivers_hit(const detail::cache_query& query, const result<value>& reply) {
+    const auto entry = fields_of(reply);
+    return entry && freshness_of(*entry, std::chrono::system_clock::now()) == freshness::fresh &&
+           deliver(query, entry->front());
+}
+
 }  // namespace
 
 cache::cache(std::shared_ptr<runner> run, cache_aside_options options)
     : run_{std::move(run)}, options_{checked(std::move(options))} {}
 
-task<result<void>> cache::get(detail::cache_query query, event stop) {
+result<void> cache::get(const detail::cache_query& query) {
     ++calls_;
+    const time_point began = now();
+    auto reply = run_->send(read_entry(query.key, options_), event::never()).get();
+    if (delivers_hit(query, reply)) return {};
+    return get_after({std::move(reply), began}, query, event::never()).get();
+}
+
+void cache::start_get(std::shared_ptr<cache> self, detail::cache_query query, const event& stop,
+                      completion<void> done) {
+    ++self->calls_;
+    auto read = read_entry(query.key, self->options_);
+    auto& run = static_cast<async_runner&>(*self->run_);  // NOLINT(*-static-cast-downcast): the client is asynchronous
+    auto then = [self = std::move(self), query = std::move(query), stop, done = std::move(done),
+                 began = now()](result<value> reply) mutable {
+        std::exception_ptr thrown;
+        try {
+            if (!delivers_hit(query, reply))
+                return self->run_->spawn(
+                    report(self, self->get_after({std::move(reply), began}, std::move(query), stop), done));
+        } catch (...) {
+            thrown = std::current_exception();
+        }
+        done(thrown ? result<void>{error_of(thrown)} : result<void>{}, thrown);
+    };
+    run.start(std::move(read), stop, std::move(then));
+}
+
+task<result<void>> cache::get_after(entry_read read, detail::cache_query query, event stop) {
     lookup call{query, stop};
     for (bool is_first = true;; is_first = false) {
-        const answer found = co_await find(call);
+        const answer found = co_await find(call, read);
         if (found.outcome.thrown) std::rethrow_exception(found.outcome.thrown);
         if (!found.outcome.returned) co_return found.outcome.returned.error();
         auto delivered = deliver(query, *found.outcome.returned);
@@ -49,17 +83,19 @@ task<result<void>> cache::get(detail::cache_query query, event stop) {
         call.stale.reset();
         const auto removed = co_await run_->send(discard_value(query.key, **found.outcome.returned, options_), stop);
         if (!removed && !go_on_without_valkey(call, removed.error())) co_return removed;
+        read.began = now();
+        if (!call.without_valkey) read.reply = co_await run_->send(read_entry(query.key, options_), stop);
     }
 }
 
-task<answer> cache::find(lookup& call) {
-    const time_point began = now();
+task<answer> cache::find(lookup& call, const entry_read& read) {
+    const time_point began = read.began;
     if (!call.without_valkey) {
-        auto entry = co_await run_->send(read_entry(call.query.key, options_), call.stop);
+        const auto entry = fields_of(read.reply);
         if (!entry && !go_on_without_valkey(call, entry.error())) co_return answer_with(entry.error());
         const freshness state = entry ? freshness_of(*entry, std::chrono::system_clock::now()) : freshness::missing;
-        if (state == freshness::fresh) co_return answer_with(std::move(entry->front()), began);
-        if (state == freshness::stale) call.stale = answer_with(std::move(entry->front()), began);
+        if (state == freshness::fresh) co_return answer_with(cached_text{entry->front()}, began);
+        if (state == freshness::stale) call.stale = answer_with(cached_text{entry->front()}, began);
     }
 
     shared_misses::caller self{misses_, call.query.key, began};

@@ -20,10 +20,19 @@ class cache {
     [[nodiscard]] runner& tasks() const noexcept { return *run_; }
     [[nodiscard]] cache_aside_stats statistics() const noexcept { return {calls_, loads_, errors_}; }
 
-    task<result<void>> get(detail::cache_query query, event stop);
+    /// For a synchronous client.
+    result<void> get(const detail::cache_query& query);
+    /// For an asynchronous one.
+    static void start_get(std::shared_ptr<cache> self, detail::cache_query query, const event& stop,
+                          completion<void> done);
     task<result<void>> invalidate(std::string key, event stop);
 
   private:
+    struct entry_read {
+        result<value> reply;
+        time_point began;
+    };
+
     /// The state of one get(). Its tasks refer to it.
     struct lookup {
         const detail::cache_query& query;
@@ -32,7 +41,9 @@ class cache {
         std::optional<answer> stale = {};
     };
 
-    task<answer> find(lookup& call);
+    /// Goes on after a first read that is no hit.
+    task<result<void>> get_after(entry_read read, detail::cache_query query, event stop);
+    task<answer> find(lookup& call, const entry_read& read);
     /// For one caller of this process: waits for the loader in another one, or loads.
     task<answer> lead(lookup& call);
     task<answer> load(lookup& call);

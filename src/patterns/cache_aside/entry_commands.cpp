@@ -97,17 +97,29 @@ std::chrono::milliseconds fresh_time(bool is_absent, const cache_aside_options& 
     return longest - std::chrono::milliseconds{static_cast<std::int64_t>(dice.between(0, spread))};
 }
 
-command<entry_fields> read_entry(const std::string& key, const cache_aside_options& options) {
+command<value> read_entry(const std::string& key, const cache_aside_options& options) {
     auto read = commands::hmget(key, "value", "format", "fresh_until", "usable_until")
                     .read(read_from::primary)
                     .within(options.timeout)
-                    .as<entry_fields>();
+                    .as<value>();
     if (options.client_cache) return std::move(read).cached(options.ttl);
     return read;
 }
 
+result<entry_fields> fields_of(const result<value>& reply) {
+    if (!reply) return reply.error();
+    entry_fields entry;
+    if (reply->view().size() != entry.size()) return error{errc::unexpected_reply, "HMGET did not return 4 fields"};
+    std::size_t next = 0;
+    for (const reply_view field : reply->view()) {
+        if (!field.is_null()) entry[next] = field.text();
+        ++next;
+    }
+    return entry;
+}
+
 freshness freshness_of(const entry_fields& entry, std::chrono::system_clock::time_point time) {
-    const auto is_before = [time](const std::optional<std::string>& limit) {
+    const auto is_before = [time](std::optional<std::string_view> limit) {
         return limit &&
                time.time_since_epoch() / std::chrono::milliseconds{1} < from_stored<std::int64_t>(*limit).value_or(0);
     };

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 
 #include "base/random.hpp"
@@ -28,9 +29,11 @@ enum class freshness { missing = 0, stale = 1, fresh = 2 };
                                                    base::random& dice);
 
 /// The value, the format, fresh until, usable until.
-using entry_fields = std::array<std::optional<std::string>, 4>;
+using entry_fields = std::array<std::optional<std::string_view>, 4>;
 /// No script, so that the client's cache can answer it.
-[[nodiscard]] command<entry_fields> read_entry(const std::string& key, const cache_aside_options& options);
+[[nodiscard]] command<value> read_entry(const std::string& key, const cache_aside_options& options);
+/// Refers to the reply.
+[[nodiscard]] result<entry_fields> fields_of(const result<value>& reply);
 [[nodiscard]] freshness freshness_of(const entry_fields& entry, std::chrono::system_clock::time_point time);
 
 /// The `freshness`, the value, and the epoch if the caller is to load.

@@ -29,8 +29,9 @@ cache_aside_stats text_cache::statistics() const noexcept {
     return cache_->statistics();
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is part of the ABI
 result<void> text_cache::get(cache_query query) {
-    return cache_->get(std::move(query), event::never()).get();
+    return cache_->get(query);
 }
 
 result<void> text_cache::invalidate(std::string_view key) {
@@ -39,7 +40,7 @@ result<void> text_cache::invalidate(std::string_view key) {
 
 std::function<void(cache_query, event, completion<void>)> text_cache::getter() {
     return [self = cache_](cache_query query, const event& stop, completion<void> done) {
-        self->tasks().spawn(patterns::report(self, self->get(std::move(query), stop), std::move(done)));
+        cache_aside_state::start_get(self, std::move(query), stop, std::move(done));
     };
 }
 

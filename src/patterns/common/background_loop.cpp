@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <coroutine>
 #include <functional>
-#include <list>
 #include <utility>
 
 #include "patterns/common/failures.hpp"
@@ -29,12 +28,17 @@ struct background_loop::alarm {
 };
 
 struct background_loop::reply final : detail::receiver {
-    explicit reply(event at_end) : arrived{std::move(at_end)} {}
+    reply(background_loop& of, std::shared_ptr<alarm> first) noexcept : loop{of}, awaited{std::move(first)} {}
     void deliver(reply_view view) noexcept override { outcome = detail::decode_safely<value>(view); }
     void fail(error why) noexcept override { outcome = std::move(why); }
-    void finish() override { arrived.set(); }
+    void finish() override {
+        has_arrived = true;
+        loop.ring(*awaited);
+    }
 
-    event arrived;
+    background_loop& loop;
+    std::shared_ptr<alarm> awaited;
+    bool has_arrived = false;
     result<value> outcome = value{};
 };
 
@@ -48,7 +52,7 @@ class background_loop::suspension : public std::suspend_always {
         if (one.has_rung) entry_->key() = now();
         one.sleeper = sleeper;
         one.entry = loop_->suspended_.insert(std::move(*entry_));
-        loop_->wake();
+        if (loop_->wake()) loop_->changed_.notify_one();
     }
 
   private:
@@ -68,7 +72,7 @@ void background_loop::stop() noexcept {
     std::unique_lock guard{mutex_};
     stops_ = true;
     if (!thread_.joinable()) return;
-    wake();
+    if (wake()) changed_.notify_one();
     if (!is_this_thread()) task_ended_.wait(guard, [this] { return !calls_; });
     // A task that is left may wait for the caller: for a job that calls exit().
     if (!has_ended_) return thread_.detach();
@@ -101,11 +105,13 @@ void background_loop::await(const std::vector<event>& ends) noexcept {
     }
 }
 
-task<> background_loop::sleep(time_point until, std::vector<event> ends) {
+task<> background_loop::sleep(time_point until, std::array<event, 4> ends) {
     timetable::node_type entry = alarm::at(until);
     const std::function<void()> ring_it = [self = shared_from_this(), one = entry.mapped()] { self->ring(*one); };
-    std::list<event::watch> watches;
-    for (const event& e : ends) watches.emplace_back(e, ring_it);
+    std::array<std::optional<event::watch>, 4> watches;
+    for (std::size_t i = 0; i < ends.size(); ++i) {
+        if (ends[i].can_be_set()) watches[i].emplace(ends[i], ring_it);
+    }
     co_await suspension{*this, entry};
 }
 
@@ -114,20 +120,15 @@ task<result<value>> background_loop::execute(command<value> c, event stop, event
     // Nothing may throw while the call is in progress, so both waits are prepared before it.
     timetable::node_type any_event = alarm::at(time_point::max());
     timetable::node_type arrival = alarm::at(time_point::max());
-    const event arrived;
-    reply call{arrived};
+    reply call{*this, any_event.mapped()};
     const std::function<void()> interrupt = [self = shared_from_this(), one = any_event.mapped()] { self->ring(*one); };
-    const std::function<void()> arrive = [this, interrupt, one = arrival.mapped()] {
-        interrupt();
-        ring(*one);
-    };
     const event::watch on_stop{stop, interrupt};
     const event::watch on_close{closed, interrupt};
-    const event::watch on_arrival{arrived, arrive};
 
     calls_->start(c.encoded(), call);
     co_await suspension{*this, any_event};
-    if (!arrived.is_set()) {
+    if (!call.has_arrived) {
+        call.awaited = arrival.mapped();
         calls_->cancel(call);
         co_await suspension{*this, arrival};
     }
@@ -135,18 +136,20 @@ task<result<value>> background_loop::execute(command<value> c, event stop, event
 }
 
 void background_loop::ring(alarm& one) noexcept {
-    const std::lock_guard guard{mutex_};
+    std::unique_lock guard{mutex_};
     if (std::exchange(one.has_rung, true) || !one.entry) return;
     auto entry = suspended_.extract(*one.entry);
     entry.key() = std::min(entry.key(), now());
     one.entry = suspended_.insert(std::move(entry));
-    wake();
+    if (!wake()) return;
+    guard.unlock();  // or the thread would wake up only to wait for the mutex
+    changed_.notify_one();
 }
 
-void background_loop::wake() noexcept {
-    if (is_this_thread()) return;
+bool background_loop::wake() noexcept {
+    if (is_this_thread()) return false;
     if (std::exchange(waits_in_client_, false)) calls_->wake();
-    changed_.notify_one();
+    return true;
 }
 
 void background_loop::run() {

@@ -1,6 +1,7 @@
 // The one thread on which the patterns of a synchronous client work in the background.
 #pragma once
 
+#include <array>
 #include <condition_variable>
 #include <map>
 #include <memory>
@@ -32,7 +33,7 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
     // These are for its tasks.
 
     /// Ends at that time, or when one of the events is set.
-    task<> sleep(time_point until, std::vector<event> ends);
+    task<> sleep(time_point until, std::array<event, 4> ends);
     /// Either event cancels it.
     task<result<value>> execute(command<value> c, event stop, event closed);
 
@@ -45,7 +46,8 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
     detached run_task(std::optional<task<>> work, event ended, timetable::node_type first_turn);
     /// Makes it due at once.
     void ring(alarm& one) noexcept;
-    void wake() noexcept;  // requires the mutex
+    /// Requires the mutex. Returns whether the caller must notify `changed_`.
+    [[nodiscard]] bool wake() noexcept;
     void run();
 
     std::mutex mutex_;  // that of the client is never locked under it

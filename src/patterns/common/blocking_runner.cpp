@@ -31,8 +31,9 @@ class sleeper {
   public:
     [[nodiscard]] event::watch wake_on(const event& e) const {
         return {e, [shared = state_] {
-                    const std::lock_guard guard{shared->mutex};
+                    std::unique_lock guard{shared->mutex};
                     shared->woken = true;
+                    guard.unlock();  // or the thread would wake up only to wait for the mutex
                     shared->changed.notify_one();
                 }};
     }
@@ -86,13 +87,15 @@ class blocking_runner final : public runner {
 
     task<result<void>> wait(time_point until, event stop, event wake) override {
         if (!is_in_background()) co_return sleep(until, stop, wake);
-        auto sleeping = sleep_in_background(until, stop, wake);
+        if (wake.is_set()) co_return outcome_of_wait(stop);
+        auto sleeping = share_->background->sleep(until, {stop, wake, closed_, share_->client_closed});
         co_await sleeping;
         co_return outcome_of_wait(stop);
     }
 
     task<> join(event done) override {
-        if (is_in_background()) return share_->background->sleep(time_point::max(), {done});
+        if (is_in_background())
+            return share_->background->sleep(time_point::max(), {done, event::never(), event::never(), event::never()});
         return block_until(std::move(done));
     }
 
@@ -220,10 +223,6 @@ class blocking_runner final : public runner {
         const auto watch = self.wake_on(done);
         self.sleep();
         co_return;
-    }
-
-    task<> sleep_in_background(time_point until, const event& stop, const event& wake) {
-        return share_->background->sleep(until, {stop, wake, closed_, share_->client_closed});
     }
 
     result<void> outcome_of_wait(const event& stop) const {

@@ -55,8 +55,10 @@ error closed_error() {
     return error{errc::client_closed, "the client was closed, or the object that made the call was destroyed"};
 }
 
-error closed_error(const error& ended) {
+error closed_error(const error& ended) noexcept try {
     return closed_error().with(ended.command(), ended.node(), ended.attempts(), ended.executed());
+} catch (const std::bad_alloc&) {
+    return error{{.code = errc::client_closed, .executed = ended.executed()}};
 }
 
 error inherited_error() {

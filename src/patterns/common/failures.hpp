@@ -14,7 +14,7 @@ namespace valkeyxx::patterns {
 
 [[nodiscard]] error closed_error();
 /// With the context of the command that runner::close() has ended.
-[[nodiscard]] error closed_error(const error& ended);
+[[nodiscard]] error closed_error(const error& ended) noexcept;
 [[nodiscard]] error inherited_error();
 [[nodiscard]] error cancelled_error();
 

@@ -1,6 +1,7 @@
 // The runner for asynchronous clients. Its tasks continue in their callbacks, and in handlers of their event loop.
 #include <mutex>
 
+#include <boost/intrusive/list.hpp>
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
 #include "io/context.hpp"
@@ -57,19 +58,7 @@ class resumer {
     continuation* next_;
 };
 
-struct reply_handler {
-    result<value>* into;
-    continuation* next;
-    boost::intrusive_ptr<detail::cancel_ticket> cancellation;
-
-    [[nodiscard]] detail::cancel_ticket* ticket() const noexcept { return cancellation.get(); }
-    void operator()(result<value> reply) const {
-        *into = std::move(reply);
-        next->finish();
-    }
-};
-
-// Lets any thread cancel a timer or a call, also before it has started or after it has ended.
+// Lets any thread cancel a timer, also before it has started or after it has ended.
 class interruption {
   public:
     interruption() = default;
@@ -137,7 +126,7 @@ class subscription final : public channel_watch {
     std::shared_ptr<delivery> next_;
 };
 
-class loop_runner final : public runner, public std::enable_shared_from_this<loop_runner> {
+class loop_runner final : public async_runner, public std::enable_shared_from_this<loop_runner> {
   public:
     explicit loop_runner(async_client& c) : client_{&c}, share_{client_share::of_client(c)} {}
 
@@ -169,6 +158,10 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         co_await to_loop{*this};
     }
 
+    void start(command<value> c, const event& stop, reply_function then) override {
+        if (auto ended = try_start(std::move(c), stop, then)) spawn(pass_on(*std::move(ended), std::move(then)));
+    }
+
     void spawn(task<> work) override { run(shared_from_this(), std::move(work)); }
     void spawn_for_user(task<> work) override { spawn(std::move(work)); }
     [[nodiscard]] bool may_call_user() const noexcept override { return true; }
@@ -196,11 +189,44 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         {
             const std::lock_guard guard{mutex_};
             client_ = nullptr;
+            for (const call& one : calls_) one.ticket->cancel(false);
         }
         closed_.set();
     }
 
   private:
+    // A command in progress. Its handler deletes it.
+    struct call : boost::intrusive::list_base_hook<>, detail::in_call_memory {
+        explicit call(std::shared_ptr<loop_runner> of) : owner{std::move(of)} {}
+
+        std::shared_ptr<loop_runner> owner;
+        boost::intrusive_ptr<detail::cancel_ticket> ticket{new detail::cancel_ticket};
+        std::optional<event::watch> on_stop;
+        // These require the mutex.
+        std::optional<result<value>>* early_reply = nullptr;  // not null while it is being started
+        reply_function then;
+    };
+
+    struct reply_handler {
+        call* of;
+
+        [[nodiscard]] detail::cancel_ticket* ticket() const noexcept { return of->ticket.get(); }
+        void operator()(result<value> reply) const {
+            loop_runner& owner = *of->owner;
+            std::unique_lock guard{owner.mutex_};
+            if (!reply && owner.client_ == nullptr) reply = closed_error(reply.error());
+            if (of->early_reply != nullptr) {
+                *of->early_reply = std::move(reply);
+                return;
+            }
+            const reply_function then = std::move(of->then);
+            owner.calls_.erase(owner.calls_.iterator_to(*of));
+            guard.unlock();
+            delete of;
+            then(std::move(reply));
+        }
+    };
+
     // Continues in a handler of the event loop; at once, if there is none or memory is short.
     class to_loop : public std::suspend_always {
       public:
@@ -245,31 +271,52 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         return true;
     }
 
+    // Returns the outcome if the call has ended at once. Otherwise it takes `then`.
+    std::optional<result<value>> try_start(command<value>&& c, const event& stop, reply_function& then) {
+        if (is_inherited()) return inherited_error();
+        if (stop.is_set()) return cancelled_error();
+        auto made = std::make_unique<call>(shared_from_this());
+        if (stop.can_be_set()) {
+            made->on_stop.emplace(stop, [self = made->owner, ticket = made->ticket] {
+                const std::lock_guard guard{self->mutex_};  // not while the call is being started
+                ticket->cancel(false);
+            });
+        }
+        const std::lock_guard guard{mutex_};
+        if (client_ == nullptr) return closed_error();
+        std::optional<result<value>> early_reply;
+        made->early_reply = &early_reply;
+        client_->try_execute(std::move(c), reply_handler{made.get()});
+        made->early_reply = nullptr;
+        if (early_reply) return early_reply;
+        if (made->ticket->requested() || client_ == nullptr) made->ticket->cancel(false);
+        made->then = std::move(then);
+        calls_.push_back(*made.release());
+        return std::nullopt;
+    }
+
+    static task<> pass_on(result<value> reply, reply_function then) {
+        then(std::move(reply));
+        co_return;
+    }
+
     task<result<value>> execute(command<value> c, std::optional<event> stop) override {
-        if (is_inherited()) co_return inherited_error();
-        const event ends = stop.value_or(event::never());
-        if (ends.is_set()) co_return cancelled_error();
         arrival replied;
         result<value> reply = value{};
-        const boost::intrusive_ptr ticket{new detail::cancel_ticket};
-        const interruption early;
-        const auto on_stop = early.upon(ends);
-        const auto on_close = early.upon(closed_);
-        {
-            const std::lock_guard guard{mutex_};
-            if (client_ == nullptr) co_return closed_error();
-            client_->try_execute(std::move(c), reply_handler{&reply, &replied, ticket});
-        }
-        early.started([&ticket] { ticket->cancel(false); });
+        reply_function then = [&](result<value> got) {
+            reply = std::move(got);
+            replied.finish();
+        };
+        if (auto ended = try_start(std::move(c), stop.value_or(event::never()), then)) co_return *std::move(ended);
         co_await replied;
-        if (reply || !closed_.is_set()) co_return reply;
-        co_return closed_error(reply.error());
+        co_return reply;
     }
 
     std::recursive_mutex mutex_;  // a closed client may run callbacks while it starts a call
     async_client* client_;        // null after close()
     std::shared_ptr<client_share> share_;
     event closed_;
+    boost::intrusive::list<call> calls_;
 };
 
 }  // namespace
@@ -277,7 +324,7 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
 
 namespace valkeyxx::patterns {
 
-std::shared_ptr<runner> runner_for(async_client& c) {
+std::shared_ptr<async_runner> runner_for(async_client& c) {
     return std::make_shared<looping::loop_runner>(c);
 }
 

@@ -1,6 +1,7 @@
 // The names that patterns give to their keys and to themselves.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -13,5 +14,7 @@ namespace valkeyxx::patterns {
 
 /// 32 hexadecimal digits from the system's random number generator.
 [[nodiscard]] std::string random_token();
+/// From the same source, with fewer system calls. Two copies of a virtual machine can get the same few numbers.
+[[nodiscard]] std::uint64_t random_number();
 
 }  // namespace valkeyxx::patterns

@@ -5,19 +5,21 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include <valkeyxx/error.hpp>
 #include <valkeyxx/time_span.hpp>
 
 namespace valkeyxx::patterns {
 
-inline void require_option(bool holds, const std::string& otherwise) {
-    if (!holds) throw exception{error{errc::invalid_argument, otherwise}};
+inline void require_option(bool holds, std::string_view otherwise) {
+    if (!holds) throw exception{error{errc::invalid_argument, std::string{otherwise}}};
 }
 
-inline void require_range(const std::string& name, std::int64_t number, std::int64_t least, std::int64_t most) {
-    require_option(number >= least && number <= most, name + " is " + std::to_string(number) + ", but must be from " +
-                                                          std::to_string(least) + " to " + std::to_string(most));
+inline void require_range(std::string_view name, std::int64_t number, std::int64_t least, std::int64_t most) {
+    if (number >= least && number <= most) return;
+    require_option(false, std::string{name} + " is " + std::to_string(number) + ", but must be from " +
+                              std::to_string(least) + " to " + std::to_string(most));
 }
 
 /// Stands for "for ever". Sums of such times fit into a clock's nanoseconds and into the numbers of Lua.

@@ -4,9 +4,11 @@
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "base/later.hpp"
@@ -61,13 +63,13 @@ class runner {
 
     /// Fails with `cancelled` when `stop` is set.
     template <class R>
-    task<result<R>> send(const command<R>& c, const event& stop) {
-        return decoded<R>(execute(c.template as<value>(), stop));
+    task<result<R>> send(command<R> c, const event& stop) {
+        return decoded<R>(execute(std::move(c).template as<value>(), stop));
     }
     /// Sends a command that nothing but close() cancels, not even the thread's `cancel_scope`.
     template <class R>
-    task<result<R>> clean_up(const command<R>& c) {
-        return decoded<R>(execute(c.template as<value>(), std::nullopt));
+    task<result<R>> clean_up(command<R> c) {
+        return decoded<R>(execute(std::move(c).template as<value>(), std::nullopt));
     }
 
     /// Succeeds at that time, or when `wake` is set. Errors: `cancelled` when `stop` is set; `client_closed`.
@@ -114,12 +116,30 @@ class runner {
 
     template <class R>
     static task<result<R>> decoded(task<result<value>> sending) {
+        if constexpr (std::is_same_v<R, value>) {
+            return sending;
+        } else {
+            return decoding<R>(std::move(sending));
+        }
+    }
+    template <class R>
+    static task<result<R>> decoding(task<result<value>> sending) {
         const result<value> reply = co_await sending;
         if (!reply) co_return reply.error();
         co_return decode<R>(reply->view());
     }
 
-    std::int64_t process_ = io::system::process_id();
+    std::int64_t process_ = detail::is_forked_child() ? io::system::process_id() : 0;  // 0 saves a system call
+};
+
+/// That of an asynchronous client.
+class async_runner : public runner {
+  public:
+    using reply_function = std::function<void(result<value>)>;
+
+    /// As send(), for a call that usually ends with its first command and then needs no task. `then` is called as a
+    /// callback of the client, and never from this function while the event loop may be used.
+    virtual void start(command<value> c, const event& stop, reply_function then) = 0;
 };
 
 /// For a function of the user that has to run in a background_loop after all: its calls block, as on other threads.
@@ -135,7 +155,7 @@ class blocking_scope {
 };
 
 [[nodiscard]] std::shared_ptr<runner> runner_for(client& c);
-[[nodiscard]] std::shared_ptr<runner> runner_for(async_client& c);
+[[nodiscard]] std::shared_ptr<async_runner> runner_for(async_client& c);
 
 /// The error of an `exception`; `out_of_memory`; or `invalid_argument` with the text of any other exception.
 [[nodiscard]] error error_of(const std::exception_ptr& thrown);

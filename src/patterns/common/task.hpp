@@ -4,11 +4,14 @@
 #include <atomic>
 #include <cassert>
 #include <coroutine>
+#include <cstddef>
 #include <exception>
 #include <optional>
 #include <utility>
 
 #include "base/annotated_atomic.hpp"
+
+#include <valkeyxx/detail/call_memory.hpp>
 
 namespace valkeyxx::patterns {
 
@@ -61,6 +64,10 @@ class [[nodiscard]] task {
         std::suspend_always initial_suspend() noexcept { return {}; }
         at_end final_suspend() noexcept { return {}; }
         void unhandled_exception() noexcept { thrown = std::current_exception(); }
+
+        // NOLINTNEXTLINE(misc-new-delete-overloads): the next line frees it
+        static void* operator new(std::size_t size) { return detail::allocate_call(size); }
+        static void operator delete(void* frame, std::size_t size) noexcept { detail::free_call(frame, size); }
 
         promise_type() noexcept = default;  // an aggregate would be initialized with the coroutine's arguments
 

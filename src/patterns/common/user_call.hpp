@@ -4,6 +4,7 @@
 #include <atomic>
 #include <exception>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "patterns/common/runner.hpp"
@@ -22,20 +23,19 @@ struct user_outcome {
 template <class R>
 class user_completion {
   public:
-    user_completion(user_outcome<R>& outcome, event done) : outcome_{outcome}, done_{std::move(done)} {}
+    user_completion(std::optional<user_outcome<R>>& outcome, event done) : outcome_{outcome}, done_{std::move(done)} {}
     user_completion(const user_completion&) = delete;
     user_completion& operator=(const user_completion&) = delete;
     ~user_completion() { done_.set(); }
 
     void finish(result<R> returned, std::exception_ptr thrown) {
         if (finished_.exchange(true)) return;
-        outcome_.returned = thrown ? result<R>{error_of(thrown)} : std::move(returned);
-        outcome_.thrown = std::move(thrown);
+        outcome_.emplace(user_outcome<R>{thrown ? result<R>{error_of(thrown)} : std::move(returned), thrown});
         done_.set();
     }
 
   private:
-    user_outcome<R>& outcome_;
+    std::optional<user_outcome<R>>& outcome_;
     event done_;
     std::atomic<bool> finished_ = false;
 };
@@ -43,19 +43,19 @@ class user_completion {
 /// The arguments must outlive the task.
 template <class R, class... Args>
 task<user_outcome<R>> call_user(runner& run, const detail::user_function<R, Args...>& function, const Args&... args) {
-    const error dropped{errc::invalid_argument, "the function dropped its callback; it must call it once"};
-    user_outcome<R> outcome{dropped};
+    std::optional<user_outcome<R>> outcome;
     const event done;
     auto ending = std::make_shared<user_completion<R>>(outcome, done);
     try {
         function([ending](result<R> r, std::exception_ptr thrown) { ending->finish(std::move(r), std::move(thrown)); },
                  args...);
     } catch (...) {
-        ending->finish(dropped, std::current_exception());
+        ending->finish(error{{.code = errc::invalid_argument}}, std::current_exception());
     }
     ending.reset();
-    co_await run.join(done);
-    co_return outcome;
+    if (!done.is_set()) co_await run.join(done);
+    if (outcome) co_return *std::move(outcome);
+    co_return user_outcome<R>{error{errc::invalid_argument, "the function dropped its callback; it must call it once"}};
 }
 
 }  // namespace valkeyxx::patterns

@@ -1,8 +1,11 @@
 #include "patterns/limiter/token_bucket.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <tuple>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "base/immortal.hpp"
 #include "command_core/library_calls.hpp"
 #include "patterns/common/failures.hpp"
@@ -67,6 +70,15 @@ return {allowed and 0 or wait_for(used + cost - burst), math.max(0, math.floor(b
     return *text;
 }
 
+std::string joined(std::initializer_list<std::string_view> parts) {
+    std::size_t size = 0;
+    for (const std::string_view part : parts) size += part.size();
+    std::string whole;
+    whole.reserve(size);
+    for (const std::string_view part : parts) whole += part;
+    return whole;
+}
+
 }  // namespace
 
 token_bucket::token_bucket(std::string name, const rate_limiter_options& options)
@@ -80,45 +92,47 @@ token_bucket::token_bucket(std::string name, const rate_limiter_options& options
     limit_time("rate_limiter_options::timeout", options_.timeout, 1);
     limit_time("rate_limiter_options::remember_ids_for", options_.remember_ids_for, 0);
     if (options.burst == 0) options_.burst = options.limit;
-    tag_ = '@' + std::to_string(options_.limit) + '/' + std::to_string(options_.period.count()) + '/' +
-           std::to_string(options_.burst);
+    rate_ = {std::to_string(options_.limit), std::to_string(options_.period.count()), std::to_string(options_.burst)};
+    tag_ = '@' + rate_[0] + '/' + rate_[1] + '/' + rate_[2];
 }
 
-result<command<token_bucket::reply>> token_bucket::take(std::string_view subject, const rate_request& request) const {
+result<command<value>> token_bucket::take(std::string_view subject, const rate_request& request) const {
     if (request.cost < 0 || request.cost > options_.burst) {
         return error{errc::invalid_argument, "the rate limiter \"" + name_ + "\" can never allow a cost of " +
                                                  std::to_string(request.cost) + ": it must be from 0 to the burst, " +
                                                  std::to_string(options_.burst)};
     }
-    const std::string key = (name_ + ":limit:v1:").append(subject);
+    const argument cost{request.cost};
+    const std::string key = joined({name_, ":limit:v1:", subject});
     const bool is_named = !request.id.empty();
-    const std::string id = is_named ? ("id:" + std::to_string(request.cost) + ':').append(request.id)
-                                    : "call:" + random_token().substr(0, 16);
+    const std::string id = is_named ? joined({"id:", cost.text(), ":", request.id})
+                                    : joined({"call:", base::hex_of_number(random_number())});
     const milliseconds remembered =
         std::max<time_span>(2 * options_.timeout, is_named ? options_.remember_ids_for : time_span{});
-    encoded_command call = take_script()
-                               .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id,
-                                     remembered.count(), tag_)
-                               .encoded();
+    const argument remembered_ms{remembered.count()};
+    const std::array<std::string_view, 7> arguments{rate_[0], rate_[1], rate_[2], cost.text(), id, remembered_ms.text(),
+                                                    tag_};
+    encoded_command call = take_script().call({key}, std::span<const std::string_view>{arguments}).encoded();
     call.allow_repeat();
-    return for_pattern(command<reply>{std::move(call)})
-        .within(options_.timeout)
-        .confirmed_by(request.cost == 0 ? 0 : int{options_.confirmed_by});
+    auto question = for_pattern(command<value>{std::move(call)}).within(options_.timeout);
+    if (options_.confirmed_by == 0) return question;  // then the client has 0, too
+    return std::move(question).confirmed_by(request.cost == 0 ? 0 : int{options_.confirmed_by});
 }
 
-result<rate_decision> token_bucket::decide(const result<reply>& answer, outage_policy when_down) {
+result<rate_decision> token_bucket::decide(const result<value>& answer, outage_policy when_down) {
     if (!answer) {
         if (!is_outage(answer.error())) return answer.error();
         const bool allowed = when_down == outage_policy::allow;
         return rate_decision{
             .allowed = allowed, .retry_after = milliseconds{allowed ? 0 : 1000}, .outage = answer.error()};
     }
-    const reply& numbers = *answer;
-    if (numbers.size() != 3) return error{errc::unexpected_reply, "the rate limiter's script did not return 3 numbers"};
-    return rate_decision{.allowed = numbers[0] == 0,
-                         .remaining = numbers[1],
-                         .retry_after = milliseconds{numbers[0]},
-                         .reset_after = milliseconds{numbers[2]}};
+    const auto numbers = decode<std::tuple<std::int64_t, std::int64_t, std::int64_t>>(answer->view());
+    if (!numbers) return numbers.error();
+    const auto [retry_after, remaining, reset_after] = *numbers;
+    return rate_decision{.allowed = retry_after == 0,
+                         .remaining = remaining,
+                         .retry_after = milliseconds{retry_after},
+                         .reset_after = milliseconds{reset_after}};
 }
 
 }  // namespace valkeyxx::patterns::limiting

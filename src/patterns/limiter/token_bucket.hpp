@@ -2,10 +2,9 @@
 // docs/compatibility.md.
 #pragma once
 
-#include <cstdint>
+#include <array>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/patterns/rate_limiter.hpp>
@@ -14,20 +13,19 @@ namespace valkeyxx::patterns::limiting {
 
 class token_bucket {
   public:
-    using reply = std::vector<std::int64_t>;
-
     /// Throws `exception` with `invalid_argument`.
     token_bucket(std::string name, const rate_limiter_options& options);
 
     /// A command that counts once, however often it runs.
-    [[nodiscard]] result<command<reply>> take(std::string_view subject, const rate_request& request) const;
-    [[nodiscard]] static result<rate_decision> decide(const result<reply>& answer, outage_policy when_down);
+    [[nodiscard]] result<command<value>> take(std::string_view subject, const rate_request& request) const;
+    [[nodiscard]] static result<rate_decision> decide(const result<value>& answer, outage_policy when_down);
     [[nodiscard]] outage_policy when_down() const noexcept { return options_.when_down; }
 
   private:
     std::string name_;
     rate_limiter_options options_;
-    std::string tag_;  // of the options, in the names of members
+    std::array<std::string, 3> rate_;  // the limit, the period and the burst
+    std::string tag_;                  // of the options, in the names of members
 };
 
 }  // namespace valkeyxx::patterns::limiting

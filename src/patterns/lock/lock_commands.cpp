@@ -1,10 +1,11 @@
 #include "patterns/lock/lock_commands.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cassert>
+#include <span>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/immortal.hpp"
 #include "command_core/library_calls.hpp"
@@ -148,8 +149,9 @@ command<std::optional<std::string>> lock_commands::set_if_free_by_script() const
 }
 
 command<value> lock_commands::claim(const replica_try& how) const {
-    std::vector<std::string> keys{key};
-    if (options.fencing) keys.push_back(key_beside(key, "fencing:v1"));
+    const std::string fencing_key = options.fencing ? key_beside(key, "fencing:v1") : "";
+    const std::array<std::string_view, 2> both{key, fencing_key};
+    const std::span<const std::string_view> keys{both.data(), options.fencing ? 2U : 1U};
     return safe_to_repeat(
         claim_script().call<value>(keys, {token, in_milliseconds(options.lease), "1", how.expectation}));
 }
@@ -173,6 +175,7 @@ command<bool> lock_commands::by_script(change what, milliseconds time) const {
     assert(what == change::release);
     auto release = options.wake_waiters ? release_and_wake_script().call<bool>({key}, {token, channel()})
                                         : release_script().call<bool>({key}, {token});
+    if (replicas == 0) return retried_if_refused(std::move(release));
     // If a failover loses the release, a lease still ends the lock.
     return retried_if_refused(std::move(release)).confirmed_by(options.lease == no_lease ? replicas : 0);
 }

@@ -1,6 +1,8 @@
 // What all patterns share: names of keys, kinds of errors, events and tasks.
 #include <gtest/gtest.h>
 
+#include <array>
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -58,6 +60,25 @@ TEST(events, call_each_watch_that_exists_once) {
     e.set();
     const event::watch late{e, [&] { calls += "late"; }};
     EXPECT_EQ(calls, "early late");
+}
+
+TEST(events, give_the_places_of_ended_watches_to_new_ones) {
+    const event e;
+    std::multiset<std::size_t> called;
+    std::array<std::optional<event::watch>, 6> watches;
+    const auto watch = [&](std::size_t i) { watches.at(i).emplace(e, [&called, i] { called.insert(i); }); };
+    for (const std::size_t i : {0U, 1U, 2U}) watch(i);
+    watches[0].reset();
+    watches[2].reset();
+    for (const std::size_t i : {3U, 4U, 5U}) watch(i);
+    watches[4].reset();
+    e.set();
+    EXPECT_EQ(called, (std::multiset<std::size_t>{1, 3, 5}));
+}
+
+TEST(random_numbers, differ) {
+    std::set<std::uint64_t> seen;
+    for (int i = 0; i < 100; ++i) EXPECT_TRUE(seen.insert(random_number()).second);
 }
 
 task<int> positive(int n) {
