@@ -61,7 +61,7 @@ valkeyxx_part(discovery client/discovery secrets)
 valkeyxx_part(setup     config topology)
 
 valkeyxx_private_asio(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_patterns valkeyxx_part_discovery)
-valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery valkeyxx_part_patterns)
+valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery)
 valkeyxx_unoptimized_for_tests(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery
   valkeyxx_part_patterns)
 # These have random tests, which the thread sanitizer does not run.
