@@ -198,7 +198,7 @@ void once_call::deliver(reply_view reply) noexcept {
     whole_.on_reply(reply);
 }
 
-// A pattern waits for each reply, so its call has no order to keep.
+// A pattern relies on no order among its open calls.
 bool once_call::does_without_record(const error& why) noexcept {
     if (!features::is_of_pattern(whole_.facts()) || !attempts_.is_refused() || why.may_have_run() || engine_.closed())
         return false;

@@ -51,10 +51,14 @@ result<void> cache::get(const detail::cache_query& query) {
 void cache::start_get(std::shared_ptr<cache> self, detail::cache_query query, const event& stop,
                       completion<void> done) {
     ++self->calls_;
+    // An invalidation starts in a later turn of the event loop, and the read must not overtake it.
+    if (self->invalidations_ != 0)
+        return self->run_->spawn(report(self, self->get_in_turn(std::move(query), stop), std::move(done)));
     auto read = read_entry(query.key, self->options_);
     auto& run = static_cast<async_runner&>(*self->run_);  // NOLINT(*-static-cast-downcast): the client is asynchronous
     auto then = [self = std::move(self), query = std::move(query), stop, done = std::move(done),
                  began = now()](result<value> reply) mutable {
+        if (!reply && ends_the_call(reply.error())) return done(reply.error(), nullptr);  // before close() returns
         std::exception_ptr thrown;
         try {
             if (!delivers_hit(query, reply))
@@ -66,6 +70,19 @@ void cache::start_get(std::shared_ptr<cache> self, detail::cache_query query, co
         done(thrown ? result<void>{error_of(thrown)} : result<void>{}, thrown);
     };
     run.start(std::move(read), stop, std::move(then));
+}
+
+void cache::start_invalidation(const std::shared_ptr<cache>& self, std::string key, const event& stop,
+                               completion<void> done) {
+    ++self->invalidations_;
+    const std::shared_ptr<void> open{nullptr, [self](void*) { --self->invalidations_; }};
+    self->run_->spawn(report(open, self->invalidate(std::move(key), stop), std::move(done)));
+}
+
+task<result<void>> cache::get_in_turn(detail::cache_query query, event stop) {
+    const time_point began = now();
+    auto reply = co_await run_->send(read_entry(query.key, options_), stop);
+    co_return co_await get_after({std::move(reply), began}, std::move(query), stop);
 }
 
 task<result<void>> cache::get_after(entry_read read, detail::cache_query query, event stop) {

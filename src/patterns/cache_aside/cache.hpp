@@ -25,6 +25,8 @@ class cache {
     /// For an asynchronous one.
     static void start_get(std::shared_ptr<cache> self, detail::cache_query query, const event& stop,
                           completion<void> done);
+    static void start_invalidation(const std::shared_ptr<cache>& self, std::string key, const event& stop,
+                                   completion<void> done);
     task<result<void>> invalidate(std::string key, event stop);
 
   private:
@@ -41,7 +43,8 @@ class cache {
         std::optional<answer> stale = {};
     };
 
-    /// Goes on after a first read that is no hit.
+    task<result<void>> get_in_turn(detail::cache_query query, event stop);
+    /// Goes on after the first read.
     task<result<void>> get_after(entry_read read, detail::cache_query query, event stop);
     task<answer> find(lookup& call, const entry_read& read);
     /// For one caller of this process: waits for the loader in another one, or loads.
@@ -55,6 +58,7 @@ class cache {
     std::shared_ptr<runner> run_;
     cache_aside_options options_;
     shared_misses misses_;
+    std::atomic<std::size_t> invalidations_ = 0;  // asynchronous ones that have not ended
     std::atomic<std::uint64_t> calls_ = 0;
     std::atomic<std::uint64_t> loads_ = 0;
     std::atomic<std::uint64_t> errors_ = 0;

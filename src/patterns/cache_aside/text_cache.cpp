@@ -46,7 +46,7 @@ std::function<void(cache_query, event, completion<void>)> text_cache::getter() {
 
 operation<void> text_cache::invalidating(std::string_view key) {
     return [self = cache_, name = std::string{key}](const event& stop, completion<void> done) {
-        self->tasks().spawn(patterns::report(self, self->invalidate(name, stop), std::move(done)));
+        cache_aside_state::start_invalidation(self, name, stop, std::move(done));
     };
 }
 

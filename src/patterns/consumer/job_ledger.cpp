@@ -175,7 +175,9 @@ job_ledger::late_jobs job_ledger::interrupt_late(std::chrono::steady_clock::time
 }
 
 bool job_ledger::acknowledging(std::size_t jobs) noexcept {
-    if (held_.size() == 1 && !has_failed_to_acknowledge_) acknowledging_ = static_cast<int>(jobs);
+    const auto is_last_attempt = [this](const auto& one) { return one->entry.attempt >= max_attempts_; };
+    if (held_.size() == 1 && !has_failed_to_acknowledge_ && std::ranges::none_of(held_.front(), is_last_attempt))
+        acknowledging_ = static_cast<int>(jobs);
     return acknowledging_ > 0;
 }
 

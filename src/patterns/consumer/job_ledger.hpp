@@ -77,7 +77,8 @@ class job_ledger {
     held_jobs postpone_dead(std::size_t stream);
     /// An acknowledgement of so many jobs is being sent. If there is no other stream, it leaves their room to the next
     /// entries, so that both commands share a round trip. After a failure it does not, until one has succeeded.
-    /// Returns whether it does.
+    /// Nor does it for a last attempt: if the next job crashed the process, a job that is done could become a dead
+    /// letter. Returns whether it does.
     bool acknowledging(std::size_t jobs) noexcept;
     void acknowledged(bool has_succeeded) noexcept;
     /// The server knows their outcomes.

@@ -58,6 +58,13 @@ TEST(job_ledger, single_stream_takes_entries_during_an_acknowledgement_unless_th
     EXPECT_EQ(ledger.reserve(0), 1);
 }
 
+TEST(job_ledger, last_attempt_is_acknowledged_before_the_next_entry_is_taken) {
+    job_ledger ledger{1, {.max_attempts = 2}};
+    ledger.succeed(*ledger.admit(ledger.reserve(0), entry_of(0, "d", 2)).at(0));
+    EXPECT_FALSE(ledger.acknowledging(1));
+    EXPECT_EQ(ledger.reserve(0), 0);
+}
+
 TEST(job_ledger, entry_that_is_delivered_again_does_not_run_beside_itself) {
     job_ledger ledger{1, {.concurrency = 3}};
     EXPECT_EQ(ledger.admit(ledger.reserve(0), entry_of(0)).size(), 1U);

@@ -32,7 +32,7 @@ bool only_reads(const request& r) noexcept {
     return !r.is_wrapped() && r.facts().info->has(command_flags::readonly);
 }
 
-// The calls of threads have no order, and a pattern waits for each reply.
+// The calls of threads have no order, and a pattern relies on none.
 bool is_among_calls(const engine& e, const request& r) noexcept {
     return !e.is_synchronous() && !r.facts().info->has(command_flags::of_pattern) && r.leases() == nullptr &&
            !r.own().apart();
