@@ -81,6 +81,31 @@ TEST_P(caching_aside, value_is_loaded_once_and_stored_in_the_documented_format) 
     EXPECT_EQ(errors(), "");
 }
 
+struct async_caching_aside : caching_aside {};
+INSTANTIATE_TEST_SUITE_P(only, async_caching_aside, ::testing::Values(true), kind_of_client);
+
+TEST_P(async_caching_aside, get_does_not_overtake_an_invalidation) {
+    options.wait_for_replicas = false;
+    async_cache_aside<int> cache{async_db, options};
+    const auto get_with = [&cache](int in_source, auto then) {
+        cache.get(
+            "k", [in_source] { return std::optional{in_source}; }, std::move(then));
+    };
+    const auto invalidate = [&cache](auto then) { cache.invalidate("k", std::move(then)); };
+    ASSERT_TRUE(called_back<void>(invalidate));  // now the connection has sent its script
+    ASSERT_TRUE(called_back<std::optional<int>>([&](auto then) { get_with(0, std::move(then)); }));
+    for (int next = 1; next <= 20; ++next) {
+        const loaded found = called_back<std::optional<int>>([&](auto then) {
+            async_db.execute(ping(), [&, then](const auto& /*pong*/) {
+                invalidate([](const result<void>& done) { EXPECT_TRUE(done); });
+                get_with(next, then);
+            });
+        });
+        ASSERT_EQ(found.value(), next);
+    }
+    ASSERT_TRUE(called_back<void>(invalidate));
+}
+
 TEST_P(caching_aside, absence_is_cached_for_its_own_time) {
     EXPECT_EQ(one_process{*this}.get(std::nullopt), std::nullopt);
     EXPECT_EQ(one_process{*this}.get(1), std::nullopt);
