@@ -53,8 +53,9 @@ std::string excess(std::string_view what, std::size_t count, std::string_view un
     const std::uint32_t missing = open_ == none ? 1 : tape_[open_].at;
     const std::string_view all{bytes_, end_};  // in registers, whatever is written to the tape
     const auto add = [&](std::size_t from) {
-        const std::size_t after = quick_scalar(all.data(), from, all.size(), tape_.emplace_back());
-        if (after == 0) tape_.pop_back();
+        node next;
+        const std::size_t after = quick_scalar(all.data(), from, all.size(), next);
+        if (after != 0) set_scalar(tape_.emplace_back(), next.kind, next.at, next.size);
         return after;
     };
     std::size_t at = at_;

@@ -76,10 +76,10 @@ SCENARIO(plain_options, are_not_left_by_a_read_at_a_replica) {
     pipeline_result results;
     pipeline reads;
     reads.add(get("b"));
-    pipeline across_slots;
-    across_slots.add(mget({"a", "b"}));
+    pipeline split;
+    split.add(across_slots(mget({"a", "b"})));
     for (int round = 0; round < 20; ++round) {
-        for (const pipeline* const next : {&reads, &reads, &across_slots}) {
+        for (const pipeline* const next : {&reads, &reads, &split}) {
             c.execute(*next, results);
             EXPECT_EQ(ending_at(results, 0), "ok");
         }
