@@ -84,6 +84,7 @@ template <class Read>
 void read_by_threads(std::vector<large_block>& blocks, Read read) {
     std::atomic<std::size_t> next = 0;
     std::vector<std::jthread> threads;
+    threads.reserve(large_readers);
     for (std::size_t thread = 0; thread < large_readers; ++thread) {
         threads.emplace_back([&, thread] {
             for (std::size_t i = next++; i < blocks.size(); i = next++) blocks[i].check(read(thread, blocks[i]));

@@ -86,7 +86,8 @@ void run_smallest_script(job& j) {
     });
 }
 
-const registration scenarios{
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): without memory, the program may end
+const registration smallest_script_scenarios{
     "raw+script+wait", {"incr1", "incr32", "incr256", "incr32_shards", "incr256_shards"}, run_smallest_script};
 
 }  // namespace
