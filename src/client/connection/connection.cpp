@@ -591,7 +591,7 @@ error connection::lost_by(std::error_code ec) noexcept {
 }
 
 void connection::ended(std::error_code ec) noexcept {
-    if (ending_.has_begun()) return ending_.finish();
+    if (ending_.has_begun()) return ending_.closed_by_peer();
     out_.count_written();
     // A write that has failed first has taken the reason from the socket, which then only reports an end.
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
@@ -651,7 +651,8 @@ void connection::fail(const error& why, ended_by whom) noexcept {
                              .by_server = whom == ended_by::server,
                              .served = record_.served(),
                              .by_user = whom == ended_by::user,
-                             .was_ready = ready()};
+                             .was_ready = ready(),
+                             .block_has_ended = ending_.has_succeeded()};
     if (ready()) {
         context_.request_listener().closing(*this, how);
         if (has_unanswered_write()) socket_.stream().reset();

@@ -614,12 +614,12 @@ class connection final : public std::enable_shared_from_this<connection>,
     void answer(request* whose, reply_view reply) {
         if (whose == nullptr) return;
         limit_.leave(whose->wire_size());
-        if (distrusts_writes_ && context_.request_listener().loses_reply(*whose, reply)) [[unlikely]]
+        if ((distrusts_writes_ || role_.is_replica()) && !reply.is_error() && discards_reply_to(*whose)) [[unlikely]]
             return;
-        if (role_.is_replica() && !reply.is_error() && role_.discards_reply_to(*whose)) [[unlikely]]
-            return context_.request_listener().withheld(*whose);
         context_.replied(*whose, reply);
     }
+    // True: the reply comes from a former primary and is not used. The request goes on without it.
+    [[nodiscard]] bool discards_reply_to(request& r) noexcept;
     void blocking_reply(request* whose, reply_view reply);
     bool begin_text();
     [[nodiscard]] bool awaits_text_for_buffer() const noexcept;

@@ -243,7 +243,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
             request_listener().rejected(r, reply.text());
         } else if (r.is_wrapped()) [[unlikely]] {
             replied_wrapped(r, reply);
-        } else if (const auto& parts = r.wire.transaction; parts && parts->lacks_refused(reply)) [[unlikely]] {
+        } else if (const auto& parts = r.wire.transaction;
+                   parts && parts->refusal && routing::lacks_commands(reply, parts->replies)) [[unlikely]] {
             request_listener().unreadable(r, routing::ran_without(r.bytes(), parts->refused, *parts->refusal));
         } else if (r.is_confirmed()) [[unlikely]] {
             confirm(r, reply);

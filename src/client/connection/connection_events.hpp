@@ -30,6 +30,7 @@ struct connection_end {
     bool served = false;   ///< the server has answered a command, or a PING
     bool by_user = false;  ///< closed by disconnect()
     bool was_ready = false;
+    bool block_has_ended = false;  ///< the server has closed it in answer to a pop_ending
 };
 
 /// What happens to a request on a connection, apart from a reply that ends it.
@@ -45,8 +46,8 @@ class request_events {
     virtual void withheld(request& r) noexcept = 0;
     /// A request with an order_entry has a reply. True: it has run too early, and will be sent again.
     virtual bool has_overtaken(request& r, reply_view reply) noexcept = 0;
-    /// A server that was replaced has replied. True: it has run a write, which counts as a lost reply.
-    [[nodiscard]] virtual bool loses_reply(request& r, reply_view reply) noexcept = 0;
+    /// A server that was replaced has run the request. True: it may be a write, and counts as a lost reply.
+    [[nodiscard]] virtual bool loses_reply(request& r) noexcept = 0;
     /// A command that blocks has got a null reply.
     virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
     /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was

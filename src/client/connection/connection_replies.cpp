@@ -11,6 +11,7 @@
 #include "io/stream.hpp"
 #include "resp/server_error.hpp"
 #include "resp/size_reply.hpp"
+#include "routing/reads/primary_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -455,16 +456,26 @@ void connection::take_text() {
     out_.give_back(entry);
     if (whose == nullptr) return;  // given up meanwhile
     limit_.leave(whose->wire_size());
+    if (discards_reply_to(*whose)) return;
     const resp::string_in_buffer* const text = in_.text_in_buffer();
-    if (role_.is_replica() && role_.discards_reply_to(*whose)) {
-        context_.request_listener().withheld(*whose);
-    } else if (text == nullptr) {
+    if (text == nullptr) {
         context_.replied(*whose, in_.take_text());
     } else if (text->text().empty()) {
         context_.request_listener().unreadable(*whose, resp::too_small(whose->buffer().size(), text->size() - 2));
     } else {
         context_.replied(*whose, reply_view{detail::text_reply{text->text()}});
     }
+}
+
+// The request was on its way when the client learned of the change. A script may have published a message, so it cannot
+// count as not run.
+bool connection::discards_reply_to(request& r) noexcept {
+    const bool needs_primary = role_.is_replica() && role_.withholds(r);
+    if (needs_primary && routing::leaves_no_trace(r.facts())) {
+        context_.request_listener().withheld(r);
+        return true;
+    }
+    return (needs_primary || distrusts_writes_) && context_.request_listener().loses_reply(r);
 }
 
 // Only the request that this reply belongs to gets the reason. For the others, the connection was lost.

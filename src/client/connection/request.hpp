@@ -133,9 +133,6 @@ class request : public timed,
         bool multi_refused = false;          ///< then the server runs the commands after it immediately
         std::optional<std::string> refusal;  ///< the first error
         std::uint32_t refused = 0;           ///< the index of the command that got it; 0 is MULTI
-        [[nodiscard]] bool lacks_refused(reply_view exec) const noexcept {
-            return refusal && exec.is_aggregate() && exec.size() + 1 < replies;
-        }
     };
 
     // The state of a request in progress, by the part of the engine that keeps it. Owners do not use it.

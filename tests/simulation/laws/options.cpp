@@ -73,8 +73,8 @@ class option_check {
         if (o.confirmed_by != 0 && !r.writes() && !r.reads() && r.what != verb::exec) return true;
         if (o.confirmed_by != 0 && r.how == way::queued) return true;
         if (o.target == aim::replica && !r.reads()) return true;
-        if (r.reads() && o.read == read_from::primary && r.how == way::session) return true;  // its node was demoted
-        return o.at_most_stale && (o.target >= aim::default_node || r.how == way::session);
+        if (r.reads() && o.read == read_from::primary && r.how >= way::session) return true;  // its node was demoted
+        return o.at_most_stale && (o.target >= aim::default_node || r.how >= way::session);
     }
 
     void check_refusal(const call_record& r) {

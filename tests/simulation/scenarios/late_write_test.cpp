@@ -78,6 +78,86 @@ SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_that_of_a_ses
     EXPECT_EQ(value_after_arrival(), "new");
 }
 
+SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_one_that_blocks) {
+    node.run({"RPUSH", "jobs", "job"});
+    async_client c{settings()};
+    call(c, del("taken")).value();
+    pass(10ms);
+    node.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, del("{jobs}taken").within(100ms))), "timed_out, may have run");
+    const auto later = start(c, raw("BLMOVE", "jobs", "{jobs}taken", "LEFT", "RIGHT", 0));
+    pass(100ms);
+    node.connections.release_packets();
+    EXPECT_EQ(ending_of(later.get()), "ok");
+    pass(1s);
+    EXPECT_EQ(node.value_of("{jobs}taken"), "job;");
+}
+
+// The network keeps the pop on its way, or the server keeps it blocked.
+struct a_failed_pop : a_late_write {
+    pending<result<std::optional<popped_element>>> start_pop(async_client& c, bool has_arrived) {
+        call(c, blpop("jobs", 10ms)).value();
+        if (!has_arrived) node.connections.hold_packets();
+        auto pop = start(c, blpop("jobs", 1s));
+        pass(100ms);
+        if (has_arrived) node.connections.hold_packets();
+        return pop;
+    }
+    void expect_that_it_takes_no_later_job(async_client& c) {
+        EXPECT_EQ(ending_of(call(c, rpush("jobs", "job"))), "ok");
+        node.connections.release_packets();
+        pass(1s);
+        EXPECT_EQ(node.value_of("jobs"), "job;");
+    }
+};
+
+SCENARIO_FOR(a_failed_pop, is_stopped_after_a_reset_by_a_firewall, bool has_arrived, false, true) {
+    async_client c{settings()};
+    const auto pop = start_pop(c, has_arrived);
+    node.connections.reset_by_firewall();
+    EXPECT_EQ(ending_of(pop.get()), "connection_lost, may have run");
+    expect_that_it_takes_no_later_job(c);
+}
+
+SCENARIO_FOR(a_failed_pop, is_stopped_if_the_server_has_not_ended_its_block, bool has_arrived, false, true) {
+    async_client c{settings()};
+    const auto pop = start_pop(c, has_arrived);
+    c.disconnect();
+    EXPECT_EQ(ending_of(pop.get()), "connection_lost, may have run");
+    expect_that_it_takes_no_later_job(c);
+}
+
+SCENARIO(a_failed_pop, is_stopped_after_its_timeout) {
+    async_client c{settings()};
+    call(c, blpop("jobs", 10ms)).value();
+    node.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, blpop("jobs", 0s).within(200ms))), "timed_out, may have run");
+    expect_that_it_takes_no_later_job(c);
+}
+
+SCENARIO(a_failed_pop, costs_no_question_if_the_server_has_ended_its_block) {
+    async_client c{settings()};
+    const auto pop = start(c, blpop("jobs", 0s));
+    pass(100ms);
+    c.disconnect();
+    EXPECT_EQ(ending_of(pop.get()), "connection_lost, may have run");
+    expect_that_it_takes_no_later_job(c);
+    EXPECT_EQ(node.count_of("CLIENT LIST"), 0);
+}
+
+SCENARIO(a_failed_pop, on_each_of_ten_thousand_connections_is_stopped) {
+    constexpr int pops = 10'000;
+    async_client c{settings("max_exclusive_connections=20000")};
+    std::vector<pending<result<std::optional<popped_element>>>> calls;
+    calls.reserve(pops);
+    for (int i = 0; i < pops; ++i) calls.push_back(start(c, blpop("jobs", 0s)));
+    pass_until("all to block", [this] { return node.connections.blocked() == pops; });
+    node.connections.hold_packets();
+    node.connections.reset_by_firewall();
+    for (const auto& each : calls) ASSERT_EQ(ending_of(each.get()), "connection_lost, may have run");
+    expect_that_it_takes_no_later_job(c);
+}
+
 SCENARIO(a_late_write, is_stopped_although_a_read_has_made_the_next_connection) {
     either_client c{asynchronous, settings()};
     lose(c, set("k", "old"));

@@ -1,5 +1,6 @@
 // A server without a cluster or sentinels that is a replica, or becomes one.
 #include "scenarios/support/scenario.hpp"
+#include "servers/scripts.hpp"
 
 namespace valkeyxx::scenarios::single_server_test {
 namespace {
@@ -321,6 +322,33 @@ SCENARIO_FOR(single_server, without_redirects_answers_no_read_five_seconds_after
     lead_url_to(successor);
     EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
     EXPECT_EQ(successor.count_of("GET"), 1);
+}
+
+// A long reply takes another way through the connection.
+SCENARIO_FOR(single_server, delivers_no_reply_of_a_script_five_seconds_after_its_demotion, int bytes, 1, 1'000'000) {
+    const script reads{simulation::scripts::reading_text};
+    client c{settings()};
+    c.execute(set("k", std::string(static_cast<std::size_t>(bytes), 'a')));
+    c.execute(reads.call({"k"}));
+    pass(100ms);
+    hide_addresses();
+    fail_over();
+    pass(1min);
+    EXPECT_EQ(ending_of(c.try_execute(reads.call({"k"}))), "connection_lost, may have run");
+    lead_url_to(successor);
+    EXPECT_EQ(ending_of(c.try_execute(reads.call({"k"}))), "ok");
+}
+
+SCENARIO(single_server, that_was_demoted_long_ago_passes_a_repeatable_script_on) {
+    const script reads{simulation::scripts::reading_text};
+    client c{settings()};
+    c.execute(reads.call({"k"}));
+    fail_over();
+    pass(1min);
+    successor.stall_replication();
+    former.stall_replication();
+    successor.run({"SET", "k", "new"});
+    EXPECT_EQ(c.execute(reads.call({"k"}).as<std::string>().repeatable()), "new");
 }
 
 SCENARIO(single_server, without_redirects_answers_no_read_after_it_has_refused_a_write) {

@@ -70,6 +70,8 @@ void run(call& c) {
     const std::string_view script = c.words[0] == "EVAL" ? c.words[1] : c.n.scripts.find(c.words[1])->second;
     if (once::is_script(script)) {
         once::run(c);
+    } else if (script == reading_text) {
+        reply::bulk(c.out, c.n.read(c.keys[0]));
     } else {
         run_own(c, false);
     }

@@ -1,5 +1,5 @@
-// EVAL and EVALSHA at a simulated node. There are two scripts: that of the client (once.hpp), and that of the callers,
-// which appends its argument to its key, and sometimes fails afterwards in words of its own.
+// EVAL and EVALSHA at a simulated node. There are three scripts: that of the client (once.hpp); that of the callers,
+// which appends its argument to its key, and sometimes fails afterwards in words of its own; and one that only reads.
 #pragma once
 
 #include "servers/server_commands.hpp"
@@ -7,6 +7,7 @@
 namespace valkeyxx::simulation::scripts {
 
 inline constexpr const char* text = "return append_and_sometimes_fail()";
+inline constexpr const char* reading_text = "return redis.call('GET', KEYS[1])";
 
 void run(call& c);
 /// SCRIPT LOAD and FLUSH.

@@ -48,7 +48,9 @@ void pop_ending::end_sending() noexcept {
         // the block must end all the same
     }
     out_.flush();
-    if (state_) out_.end_sending();
+    if (!state_) return;
+    state_->has_ended_sending = true;
+    out_.end_sending();
 }
 
 // The pop goes on like one that was not sent: after disconnect() on another connection, and otherwise not at all. An
@@ -69,6 +71,11 @@ void pop_ending::answered_in_vain(request& pop, reply_view reply) noexcept {
     finish();
     const casualty one{.who = &pop, .sent = may_have_run};
     context_.request_listener().lost({&one, 1}, how);
+}
+
+void pop_ending::closed_by_peer() noexcept {
+    if (state_) state_->is_closed = true;
+    finish();
 }
 
 void pop_ending::finish() noexcept {

@@ -25,6 +25,10 @@ class pop_ending final : private timed {
     /// connection, or after config::suspect_after. False: no pop has been sent, and nothing was done.
     [[nodiscard]] bool begin(const error& why, ended_by whom = ended_by::client) noexcept;
     [[nodiscard]] bool has_begun() const noexcept { return state_.has_value(); }
+    /// Whether the server has ended the block, so that the pop cannot run any more.
+    [[nodiscard]] bool has_succeeded() const noexcept {
+        return state_ && state_->has_ended_sending && state_->is_closed;
+    }
 
     // These may close the connection. They do nothing unless has_begun().
 
@@ -32,6 +36,7 @@ class pop_ending final : private timed {
     void look(io::time_point now) noexcept;
     /// The server has answered the pop without an element.
     void answered_in_vain(request& pop, reply_view reply) noexcept;
+    void closed_by_peer() noexcept;
     /// Closes the connection now.
     void finish() noexcept;
 
@@ -42,6 +47,8 @@ class pop_ending final : private timed {
         features::block_end steps;
         error why;
         ended_by whom;
+        bool has_ended_sending = false;
+        bool is_closed = false;  // from the other side
     };
 
     void end_sending() noexcept;

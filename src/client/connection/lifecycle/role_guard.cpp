@@ -103,8 +103,4 @@ void role_guard::write_in_place_of(request& r) {
     r.wire.transaction->refusal.reset();
 }
 
-bool role_guard::discards_reply_to(const request& r) const noexcept {
-    return routing::leaves_no_trace(r.facts()) && withholds(r);
-}
-
 }  // namespace valkeyxx::clients

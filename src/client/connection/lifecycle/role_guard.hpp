@@ -52,8 +52,6 @@ class role_guard {
 
     [[nodiscard]] bool withholds(const request& r) const noexcept;
     void write_in_place_of(request& r);
-    /// Whether the reply to a request that was already on its way must not be used.
-    [[nodiscard]] bool discards_reply_to(const request& r) const noexcept;
 
   private:
     [[nodiscard]] std::string_view question() const noexcept;

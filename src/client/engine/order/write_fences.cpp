@@ -27,9 +27,8 @@ constexpr std::size_t most_woken = 128;
 constexpr const char* is_not_identified =
     "the server's answer does not identify the connection; behind NAT or a load balancer, that needs the right to INFO";
 
-// A command that blocks has no order, and may be given up at any time.
 bool is_write(const request& r) noexcept {
-    return r.is_from_user() && routing::may_have_effect(r.facts()) && r.facts().how != handling::blocks;
+    return r.is_from_user() && routing::may_have_effect(r.facts());
 }
 
 bool may_be_repeated_late(const request& r) noexcept {
@@ -183,7 +182,7 @@ bool write_fences::given_up(const request& r, giving_up why) noexcept try {
     connection& on = *r.wire.on;
     if (!is_write(r)) return on.has_one_user() && r.terms().like_shared && keeps_open(on);
     fence& f = add(on, r);
-    if (!on.has_one_user() || !r.terms().like_shared) return false;  // a session's connection is closed next
+    if (!on.has_one_user() || !r.terms().like_shared) return false;  // the connection is closed next
     if (f.now != state::exclusive) f.last_passing = r.leases() != nullptr ? engine_.counters().commands : r.number();
     wait_for_replies(f);
     if (why == giving_up::expired) engine_.updater().want(io::clock::now());  // a silent node may have been replaced
@@ -248,7 +247,7 @@ void write_fences::closing(connection& c, const connection_end& how) noexcept tr
     if (engine_.closed()) return;  // No request follows.
     if (const auto known = find(c); known != all_.end() && known->is_answered()) lift(known);
     c.for_each_in_flight([&](const request& r) {
-        if (c.has_sent(r) && (is_write(r) || may_be_repeated_late(r))) add(c, r);
+        if (c.has_sent(r) && !how.block_has_ended && (is_write(r) || may_be_repeated_late(r))) add(c, r);
     });
     const auto f = find(c);
     if (f == all_.end()) return;
@@ -305,7 +304,7 @@ bool write_fences::stands_at(routing::node_id node) const noexcept {
 }
 
 bool write_fences::holds(const request& r, routing::node_id node) const noexcept try {
-    if (!stands_at(node) && (shared_.empty() || r.session() == nullptr)) return false;
+    if (!stands_at(node) && (shared_.empty() || !r.terms().stands_alone)) return false;
     const auto slots = slots_of(r);
     const auto holds_it = [&](const fence& f) { return f.node == node && holds(f, r, slots); };
     if (std::ranges::any_of(slots, [](routing::order_key slot) { return slot >= routing::no_slot; }))
@@ -320,11 +319,11 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
 }
 
 bool write_fences::holds(const fence& f, const request& r, std::span<const routing::order_key> slots) noexcept {
-    if (f.now == state::shared && (r.session() == nullptr || !is_write(r) || f.is_answered())) return false;
+    if (f.now == state::shared && (!r.terms().stands_alone || !is_write(r) || f.is_answered())) return false;
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // A session would wait for ever if writes for its slot keep timing out.
+    // A session or a pop would wait for ever if writes for its slot keep timing out.
     return f.writes.precede(slots, on ? on->oldest() : f.oldest, f.now == state::shared ? r.number() : UINT64_MAX);
 }
 

@@ -252,8 +252,8 @@ bool request_recovery::has_overtaken(request& r, reply_view reply) noexcept {
     return engine_.order().has_run_early(r, reply);
 }
 
-bool request_recovery::loses_reply(request& r, reply_view reply) noexcept {
-    if (reply.is_error() || !r.is_from_user() || !routing::may_be_replicated(r.facts())) return false;
+bool request_recovery::loses_reply(request& r) noexcept {
+    if (!r.is_from_user() || !routing::may_be_replicated(r.facts())) return false;
     const error why =
         base::brief_error(errc::connection_lost, "it has run at a server that another primary had already replaced");
     r.move_to(request::place::nowhere);

@@ -22,7 +22,7 @@ class request_recovery final : public request_events {
     void rejected(request& r, std::string_view text) noexcept override { refused(r, text, false); }
     void withheld(request& r) noexcept override;
     bool has_overtaken(request& r, reply_view reply) noexcept override;
-    [[nodiscard]] bool loses_reply(request& r, reply_view reply) noexcept override;
+    [[nodiscard]] bool loses_reply(request& r) noexcept override;
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool held_back(request& r) override;
     void unsent(request& r, const error& why) noexcept override;
