@@ -52,9 +52,9 @@ struct call_traits {
 /// The result is `none`, `apart` or `past_transfer`. The last applies only at nodes where passes_transfer() holds.
 /// @param confirms  the client confirms its writes, which keep their order only with the shared connection
 [[nodiscard]] constexpr lease_reason way_of(const call_traits& call, bool confirms) noexcept {
-    if (call.behind_given_up) return lease_reason::none;
     if (call.asked) return lease_reason::apart;
-    return call.any_connection && !(call.has_effect && confirms) ? lease_reason::past_transfer : lease_reason::none;
+    const bool may_pass = call.any_connection && !call.behind_given_up && !(call.has_effect && confirms);
+    return may_pass ? lease_reason::past_transfer : lease_reason::none;
 }
 
 /// What a call finds at one node.

@@ -34,7 +34,6 @@ enum class excuse : std::uint8_t {
     // Options.
     may_be_refused,
     other_rule,
-    follows_a_write,
     write_lost,
     // Confirmation.
     changed_nothing,
@@ -63,7 +62,6 @@ inline constexpr auto excuses = std::to_array<allowance>({
     {law::recovery, "no node IDs", 32'000},
     {law::options, "options that do not fit", 29'000},
     {law::options, "another rule applies", 35},
-    {law::options, "follows a write", 100},
     {law::options, "failover lost the write", 500},
     {law::confirmation, "changed nothing", 13'500},
 });

@@ -202,23 +202,8 @@ class option_check {
             return at.ran && found != ordinary_.end() && found->second.size() > 2 && !exclusive_.contains(at.on.get());
         };
         if (r.what == verb::cached_read) return;  // its GET may be another call's
-        if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
-        const auto& all = stage_.calls.all();
-        const bool follows = std::any_of(all.begin(), all.end(), [&](const call_record& earlier) {
-            // A command of a pipeline is done when all of them are.
-            const bool was_given_up = earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() &&
-                                      std::min(*earlier.done, earlier.deadline) <= *r.done;
-            const auto answered = earlier.late_reply();
-            return was_given_up && (!earlier.reads() || earlier.how == way::transaction) &&
-                   stage_.history.readable_from(answered.value_or(*earlier.done + 15s)) + stage_.plan.think >=
-                       r.started;
-        });
-        // A part of a call that is still in progress may have been given up on a dead connection.
-        if (follows || (stage_.history.during(all_nodes, r.started, r.started) & broken) != 0) {
-            stage_.found.except(excuse::follows_a_write);
-        } else {
+        if (std::ranges::any_of(r.seen, on_shared))
             report(symptom::not_apart, r, "it has run on the shared connection");
-        }
     }
 
     // Whether these are numbers of commands that have written to the key.

@@ -78,6 +78,26 @@ SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_that_of_a_ses
     EXPECT_EQ(value_after_arrival(), "new");
 }
 
+SCENARIO_FOR(a_late_write, is_awaited_by_a_call_that_then_runs_apart, bool is_pipeline, false, true) {
+    async_client c{settings()};
+    call(c, set("k", "start")).value();
+    pass(10ms);
+    node.connections.hold_packets();
+    EXPECT_EQ(ending_of(call(c, set("k", "old").within(100ms))), "timed_out, may have run");
+    pipeline both;
+    both.add(append("k", "+1").apart());
+    both.add(append("k", "+2"));
+    const auto read = start(c, get("k").apart());
+    const auto written = is_pipeline ? std::optional{start(c, both)} : std::nullopt;
+    pass(100ms);
+    EXPECT_EQ(node.connections.open(), 1);
+    node.connections.release_packets();
+    EXPECT_TRUE(read.get().value().value().starts_with("old"));
+    if (written) written->get().throw_first_error();
+    EXPECT_EQ(node.value_of("k"), is_pipeline ? "old+1+2" : "old");
+    EXPECT_GT(node.connections.open(), 1);
+}
+
 SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_one_that_blocks) {
     node.run({"RPUSH", "jobs", "job"});
     async_client c{settings()};

@@ -44,9 +44,9 @@ TEST(apart_rule, keeps_writes_on_the_shared_connection_of_a_client_that_confirms
     EXPECT_EQ(way_of(call_of("MODULE.ADD", "a"), true), lease_reason::none);
 }
 
-TEST(apart_rule, does_as_asked_unless_that_overtakes_a_write) {
+TEST(apart_rule, does_as_asked_but_passes_no_transfer_behind_a_failed_write) {
     EXPECT_EQ(way_of({.asked = true, .any_connection = false, .has_effect = true}, true), lease_reason::apart);
-    EXPECT_EQ(way_of({.asked = true, .behind_given_up = true}, false), lease_reason::none);
+    EXPECT_EQ(way_of({.asked = true, .behind_given_up = true}, false), lease_reason::apart);  // where it waits
     EXPECT_EQ(way_of({.behind_given_up = true}, false), lease_reason::none);
 }
 

@@ -32,7 +32,7 @@ lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcep
 
 bool apart_calls::runs_apart(const request& r) const noexcept {
     if (r.leases() != nullptr) return r.leases()->reason() == lease_reason::apart;
-    return r.own().apart() && !r.has_caller() && !engine_.fences().precede(r.facts());
+    return r.own().apart() && !r.has_caller();
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {

@@ -1,7 +1,7 @@
 // Sends calls on exclusive connections instead of the shared ones: those with apart(), and in a synchronous client
 // those that start during a large transfer. routing/apart/apart_rule.hpp decides; see decision 035.
 //
-// A command follows a write for its keys that was given up on a shared connection: see write_fences.
+// No command passes a write for its keys that was given up on a shared connection: see write_fences.
 //
 // While is_active(), no request is plain. Requires the engine's lock.
 #pragma once

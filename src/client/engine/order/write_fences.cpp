@@ -304,7 +304,7 @@ bool write_fences::stands_at(routing::node_id node) const noexcept {
 }
 
 bool write_fences::holds(const request& r, routing::node_id node) const noexcept try {
-    if (!stands_at(node) && (shared_.empty() || !r.terms().stands_alone)) return false;
+    if (!stands_at(node) && (shared_.empty() || r.terms().prefers_shared)) return false;
     const auto slots = slots_of(r);
     const auto holds_it = [&](const fence& f) { return f.node == node && holds(f, r, slots); };
     if (std::ranges::any_of(slots, [](routing::order_key slot) { return slot >= routing::no_slot; }))
@@ -319,11 +319,11 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
 }
 
 bool write_fences::holds(const fence& f, const request& r, std::span<const routing::order_key> slots) noexcept {
-    if (f.now == state::shared && (!r.terms().stands_alone || !is_write(r) || f.is_answered())) return false;
+    if (f.now == state::shared && (r.terms().prefers_shared || f.is_answered())) return false;
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // A session or a pop would wait for ever if writes for its slot keep timing out.
+    // It would wait for ever if writes for its slot keep timing out.
     return f.writes.precede(slots, on ? on->oldest() : f.oldest, f.now == state::shared ? r.number() : UINT64_MAX);
 }
 

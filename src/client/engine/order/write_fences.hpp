@@ -69,7 +69,7 @@ class write_fences final : private timed {
 
   private:
     enum class state : std::uint8_t {
-        shared,     // the connection is open, and later calls can follow the writes; sessions and pops cannot
+        shared,     // the connection is open, and later calls follow the writes; those for other connections wait
         exclusive,  // later calls take another connection; it is open until its replies have arrived, or until
                     // `close_at`
         closed,     // at the client
@@ -82,7 +82,7 @@ class write_fences final : private timed {
         routing::node_id node = routing::no_node;  // These two are changed by place().
         state now = state::shared;
         std::vector<routing::order_key> slots{};  // in `by_slot_`
-        bool is_watched = false;                  // by the timer: it is `exclusive`, or a session or pop waits for it
+        bool is_watched = false;                  // by the timer: it is `exclusive`, or a call waits for it
         bool by_server = false;                   // see connection_end
         routing::given_up_writes writes{};
         std::uint64_t oldest = 0;  // of its connection: when the timer last looked, or when it was closed
