@@ -74,6 +74,10 @@ class Shown(unittest.TestCase):
     def test_our_own_store_and_a_small_lead_are_not(self):
         self.assertEqual(self.frames(valkeyxx={"missed": 9}, store={}, peer={"missed": 8}), 0)
 
+    def test_one_lost_write_is_a_lead_only_among_few(self):
+        self.assertEqual(self.frames(valkeyxx={"lost": 1}, store={}, peer={}), 1)
+        self.assertEqual(self.frames(valkeyxx={"lost": 26}, store={}, peer={"lost": 25}), 0)
+
     def test_a_peer_without_the_deployment_is_not_ahead(self):
         self.assertEqual(self.frames(valkeyxx={"missed": 9}, store={}), 0)
 

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from incidents.deployments import CLIENT_ADDRESS, Cluster, Deployment, Endpoint, Forwarder, Name, Sentinel
-from processes import wait_until
+from processes import Failure, wait_until
 
 Fault = Callable[[Deployment], None]
 
@@ -39,6 +39,17 @@ def lose_power(site: Deployment) -> None:
 def fail_over_after(fault: Fault, site: Deployment) -> None:
     fault(site)
     site.await_promotion()
+
+
+def kill_ahead_of_replicas(site: Cluster) -> None:
+    """Only replication stalls, not the cluster bus. The rule stays, or the kernel would still deliver what it holds."""
+    replicas = ", ".join(replica.address for replica in site.replicas)
+    site.drop(f"ip saddr {site.primary.address} tcp sport {site.primary.port} ip daddr {{ {replicas} }}")
+    site.primary.order("set", "{b}held", "1")
+    time.sleep(1.5)
+    fail_over_after(kill, site)
+    if site.primary.ask("exists", "{b}held").strip() != "0":
+        raise Failure("the new primary has a write that it should have missed")
 
 
 def fail_over_cluster(site: Cluster) -> None:
@@ -149,6 +160,7 @@ INCIDENTS = {
     "cluster-killed": Incident(Cluster, "primary killed", partial(fail_over_after, kill)),
     "cluster-black-holed": Incident(Cluster, "primary loses power", partial(fail_over_after, lose_power)),
     "cluster-frozen": Incident(Cluster, "primary frozen", partial(fail_over_after, freeze)),
+    "cluster-lagging": Incident(Cluster, "killed, replicas lag", kill_ahead_of_replicas),
     "cluster-failover": Incident(Cluster, "planned failover", fail_over_cluster),
     "cluster-resharding": Incident(Cluster, "slot moves", move_slot),
     "cluster-rolling-restart": Incident(Cluster, "rolling restart", restart_all_nodes),

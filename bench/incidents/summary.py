@@ -22,9 +22,11 @@ class Measure:
     title: str
     of: Callable[[Figures], float]
     least_lead: float  # A smaller difference between two clients is chance.
+    least_part: float = 0  # The same, as a part of valkeyxx's figure.
 
 
-WRONG = Measure("writes lost or doubled", lambda f: f["lost"] + f["doubled"], 0.3)
+# Whether one write more falls into a stall of replication depends only on when the caller has started.
+WRONG = Measure("writes lost or doubled", lambda f: f["lost"] + f["doubled"], 0.3, least_part=0.1)
 STALE = Measure("stale reads", lambda f: f["stale"], 0.3)
 PAUSE = Measure("seconds without writes", lambda f: f["pause"], 0.3)
 FAILED = Measure("callers with an error", lambda f: f["failed"], 1)
@@ -42,7 +44,9 @@ def mean(results: Results, incident: str, client: str, measure: Measure) -> floa
 def is_ahead(results: Results, incident: str, client: str, measure: Measure) -> bool:
     """Whether a peer has done better than valkeyxx with its defaults."""
     theirs, ours = mean(results, incident, client, measure), mean(results, incident, OURS, measure)
-    return client != STORE and theirs is not None and ours is not None and ours - theirs >= measure.least_lead
+    if client == STORE or theirs is None or ours is None:
+        return False
+    return ours - theirs >= max(measure.least_lead, measure.least_part * ours)
 
 
 def details(incident: str, figures: dict[str, Figures]) -> str:
