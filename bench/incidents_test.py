@@ -3,7 +3,7 @@ import unittest
 import xml.etree.ElementTree as xml
 
 from incidents import picture, summary
-from incidents.figures import Course, measure
+from incidents.figures import Course, measure, served_share
 
 COURSE = Course(began=10, ended=20, published=[("news", 0, 9), ("news", 1, 11), ("news", 2, 19)])
 NOTHING = {"lost": 0, "doubled": 0, "stale": 0, "failed": 0, "missed": 0, "pause": 1, "writes_stuck": 0,
@@ -57,9 +57,36 @@ class Figures(unittest.TestCase):
         self.assertEqual(figures(more="push 0 2"), NOTHING)
 
 
-def results(*rounds):
+def requests(numbers, outcome="ok", seconds=0.001):
+    """Of a pool that has started at the time 9."""
+    return "".join(f"{'set' if n % 2 else 'push'} {n % 3} {n} {9 + n / 100:.6f} {9 + n / 100 + seconds:.6f} {outcome}\n"
+                   for n in numbers)
+
+
+class Served(unittest.TestCase):
+    def share(self, output):
+        """The requests from 100 to 399 arrive while the shard is dead."""
+        return served_share("message news 0 9\n" + output, died=9.995, replaced=12.995)
+
+    def test_the_dead_shard_does_not_count(self):
+        healthy = requests(n for n in range(500) if n % 3)
+        self.assertEqual(self.share(healthy + requests(range(0, 500, 3), "error")), 100)
+        self.assertEqual(self.share(requests(range(0, 500, 3))), 0)
+
+    def test_requests_before_and_after_the_outage_do_not_count(self):
+        self.assertEqual(self.share(requests(range(100)) + requests(range(400, 500))), 0)
+
+    def test_an_error_and_a_late_reply_are_not_served(self):
+        failed, late = requests(range(100, 175), "error no worker was free"), requests(range(175, 250), seconds=1.1)
+        self.assertEqual(self.share(failed + late + requests(range(250, 400), seconds=0.9)), 50)
+
+    def test_requests_that_no_worker_has_taken_are_not_served(self):
+        self.assertEqual(self.share(requests(range(130)) + "push 1 130 10.3"), 10)
+
+
+def results(*rounds, incident="sentinel-killed"):
     return {"clients": {name: {"version": "1", "settings": "none"} for name in ("valkeyxx", "store", "peer")},
-            "rounds": [{"sentinel-killed": {name: NOTHING | own for name, own in each.items()}} for each in rounds]}
+            "rounds": [{incident: {name: NOTHING | own for name, own in each.items()}} for each in rounds]}
 
 
 class Shown(unittest.TestCase):
@@ -86,6 +113,29 @@ class Shown(unittest.TestCase):
                                       {"valkeyxx": {"missed": 7}, "store": {}, "peer": {"lost": 3}}))
         self.assertIn("| valkeyxx | 1 | 0 | 0 | 1 | 0 | 0 | 7 to 1,200 | 0 |", text)
         self.assertIn("| peer | 1 | 3 | 0 | 1 | 0 | 0 | 0 | 0 |", text)
+
+
+class ShownShare(unittest.TestCase):
+    def results(self, *rounds):
+        return results(*({name: {"served": share} for name, share in zip(("valkeyxx", "store", "peer"), each)}
+                         for each in rounds), incident="pool-killed")
+
+    def test_a_peer_is_ahead_if_it_serves_clearly_more(self):
+        for share, frames in (100, 1), (81, 0), (10, 0):
+            drawn = xml.fromstring(picture.draw(self.results((80, 100, share))))
+            self.assertEqual(sum(shape.get("class") == "series2-line" for shape in drawn) - 1, frames)
+
+    def test_the_picture_has_the_mean_and_the_table_has_the_range(self):
+        both = self.results((78, 0, 100), (82, 0, 100))
+        self.assertIn(">80 %<", picture.draw(both))
+        self.assertIn("| valkeyxx | 78 to 82 % |\n| store | 0 % |", summary.report(both))
+
+    def test_a_share_of_nothing_is_printed(self):
+        self.assertIn("served 0", summary.details("pool-killed", {"store": NOTHING | {"served": 0}}))
+
+    def test_there_is_none_without_a_pool(self):
+        without = results({"valkeyxx": {}, "store": {}, "peer": {}})
+        self.assertNotIn(summary.SERVED.title, picture.draw(without) + summary.report(without))
 
 
 if __name__ == "__main__":

@@ -52,6 +52,19 @@ def kill_ahead_of_replicas(site: Cluster) -> None:
         raise Failure("the new primary has a write that it should have missed")
 
 
+def leave_dead_after(fault: Fault, site: Cluster) -> None:
+    """The replicas keep the data, but may only take over after 25 s."""
+    for replica in site.replicas:
+        replica.order("config", "set", "cluster-replica-no-failover", "yes")
+    fault(site)
+    pause(25)
+    if any(replica.is_primary() for replica in site.replicas):
+        raise Failure("a replica has taken over too early")
+    for replica in site.replicas:
+        replica.order("config", "set", "cluster-replica-no-failover", "no")
+    site.await_promotion()
+
+
 def fail_over_cluster(site: Cluster) -> None:
     site.replicas[0].order("cluster", "failover")
     site.await_promotion()
@@ -153,6 +166,7 @@ class Incident:
     deployment: type[Deployment]
     title: str
     happen: Callable[[Any], None]  # takes an instance of `deployment`
+    has_pool: bool = False  # the load is that of a pool of workers
 
 
 INCIDENTS = {
@@ -167,6 +181,8 @@ INCIDENTS = {
     "cluster-cut": Incident(Cluster, "connections closed", close_connections),
     "cluster-dropped": Incident(Cluster, "firewall forgets", forget_connections),
     "cluster-lossy": Incident(Cluster, "packets lost for 0.9 s", lose_packets),
+    "pool-killed": Incident(Cluster, "primary killed", partial(leave_dead_after, kill), has_pool=True),
+    "pool-black-holed": Incident(Cluster, "primary loses power", partial(leave_dead_after, lose_power), has_pool=True),
     "sentinel-killed": Incident(Sentinel, "primary killed", partial(fail_over_after, kill)),
     "sentinel-frozen": Incident(Sentinel, "primary frozen", partial(fail_over_after, freeze)),
     "sentinel-failover": Incident(Sentinel, "planned failover", fail_over_sentinel),

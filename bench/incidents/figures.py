@@ -1,12 +1,17 @@
 """What a client has suffered in an incident, from the output of its load program. No I/O."""
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypedDict
+from typing import NotRequired, TypedDict
+
+from incidents.programs import TAGS
 
 LAST_SECONDS = 3  # of the course; they show whether a client has recovered
+ARRIVAL = 0.01  # seconds between the requests for a pool, as in clients/
+IN_TIME = 1  # seconds from the arrival of such a request to its reply
 
 
 @dataclass(frozen=True)
@@ -27,6 +32,25 @@ class Figures(TypedDict):
     pause: float  # the longest time for which a caller had no successful write
     writes_stuck: int  # 1: at the end, a caller has no successful writes
     messages_stuck: int  # 1: at the end, no messages of some channel arrive
+    served: NotRequired[float]  # only with a pool: see served_share()
+
+
+def lines_of(output: str) -> list[list[str]]:
+    return [line.split() for line in output.split("\n")[:-1]]  # The program was killed, perhaps within a line.
+
+
+def served_share(output: str, died: float, replaced: float) -> float:
+    """The per cent of a pool's requests for the healthy shards that succeed in time, while the first shard is dead.
+
+    A request that no worker has ever taken has no line, so the arrivals are counted by their schedule.
+    """
+    requests = [(int(words[2]), float(words[3]), float(words[4]), words[5])
+                for words in lines_of(output) if words[0] != "message"]
+    origin = requests[0][1] - requests[0][0] * ARRIVAL
+    first, last = (math.ceil((time - origin) / ARRIVAL) for time in (died, replaced))
+    healthy = {number for number in range(first, last) if number % len(TAGS) != 0}
+    served = {number for number, start, end, outcome in requests if outcome == "ok" and end - start <= IN_TIME}
+    return round(100 * len(served & healthy) / len(healthy), 1)
 
 
 def measure(course: Course, output: str, lists: Sequence[Sequence[int]]) -> Figures:
@@ -36,8 +60,7 @@ def measure(course: Course, output: str, lists: Sequence[Sequence[int]]) -> Figu
                                                   for tag in range(len(lists))}
     outcomes: Counter[str] = Counter()
     arrived, failed_callers = set(), set()
-    for line in output.split("\n")[:-1]:  # The program was killed, perhaps within a line.
-        kind, *words = line.split()
+    for kind, *words in lines_of(output):
         if kind == "message":
             arrived.add((words[0], int(words[1])))
             continue

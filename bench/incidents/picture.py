@@ -1,4 +1,7 @@
-"""The figures as a grid: a row for each incident, and a column for each measure and client. No I/O."""
+"""The figures as a grid: a row for each incident, and a column for each measure and client. No I/O.
+
+Bars below it show what each pool has served.
+"""
 from __future__ import annotations
 
 import math
@@ -13,6 +16,7 @@ PANELS = ((summary.WRONG, 100), (summary.PAUSE, 25), (summary.FAILED, 30), (summ
 # If the second is not 0, the first is only as great as the time of watching allows.
 CUT_SHORT = {summary.PAUSE: summary.WRITES_STUCK, summary.MISSED: summary.MESSAGES_STUCK}
 GROUPS = {"Cluster": "Cluster", "Sentinel": "Sentinel", "Name": "One host name", "Forwarder": "Behind HAProxy"}
+POOL = "Shard dead for 25 s"
 MARGIN, LABELS, CELL, ROW, GAP, HEAD = 12, 146, 32, 17, 10, 100
 
 
@@ -38,14 +42,41 @@ def draw_cell(page: Drawing, x: float, y: float, results: Results, where: tuple[
               "middle")
 
 
+def look_of(client: str) -> str:
+    return "series0 head" if client in (summary.OURS, summary.STORE) else "ink"
+
+
+def draw_shares(page: Drawing, top: float, width: float, results: Results) -> None:
+    """A row for each client, and a column of bars for each incident with a pool."""
+    pools = summary.with_pool(results)
+    step = (width - 2 * MARGIN - LABELS + GAP) / len(pools)
+    full = step - GAP - 52  # leaves room for the figure
+    page.text(MARGIN, top, POOL, "ink head")
+    page.text(MARGIN + LABELS, top, f"{summary.SERVED.title}, by one pool of workers. More is better.", "ink head")
+    for row, client in enumerate(results["clients"], 2):
+        page.text(MARGIN + 8, top + row * ROW, client, look_of(client))
+    for column, incident in enumerate(pools):
+        x = MARGIN + LABELS + column * step
+        page.text(x, top + ROW, INCIDENTS[incident].title)
+        for row, client in enumerate(results["clients"], 2):
+            y, share = top + row * ROW, summary.mean(results, incident, client, summary.SERVED) or 0
+            page.bar(x, y - 5, full, 10, "rule")
+            page.bar(x, y - 5, full * share / 100, 10, "series0")
+            page.text(x + full + 48, y, f"{share:.0f} %", "ink", "end")
+            if summary.is_ahead(results, incident, client, summary.SERVED):
+                page.frame(x + full + 4, y - ROW / 2 + 1, 48, ROW - 2, "series2")
+
+
 def draw(results: Results) -> str:
     clients, incidents, rounds = list(results["clients"]), list(results["rounds"][0]), len(results["rounds"])
-    groups = {name: GROUPS[INCIDENTS[name].deployment.__name__] for name in incidents}
+    pools = summary.with_pool(results)
+    groups = {name: POOL if name in pools else GROUPS[INCIDENTS[name].deployment.__name__] for name in incidents}
     panel_width = max(len(clients), 5) * CELL + GAP
     width = 2 * MARGIN + LABELS + len(PANELS) * panel_width - GAP
     height = HEAD + (len(incidents) + len(set(groups.values()))) * ROW + 72
-    page = Drawing(width, height, f"Clients in {len(incidents)} incidents",
-                   f"For each incident and for {', '.join(clients)}: {', '.join(m.title for m, _ in PANELS)}.")
+    titles = [measure.title for measure, _ in PANELS] + [summary.SERVED.title] * bool(pools)
+    page = Drawing(width, height + (len(clients) + 3) * ROW * bool(pools), f"Clients in {len(incidents)} incidents",
+                   f"For each incident and for {', '.join(clients)}: {', '.join(titles)}.")
 
     def left_of(panel: int, column: int) -> int:
         return MARGIN + LABELS + panel * panel_width + column * CELL
@@ -53,8 +84,7 @@ def draw(results: Results) -> str:
     for panel, (measure, _) in enumerate(PANELS):
         page.text(left_of(panel, 0) + 4, 20, measure.title, "ink head")
         for column, client in enumerate(clients):
-            look = "series0 head" if client in (summary.OURS, summary.STORE) else "ink"
-            page.upright_text(left_of(panel, column) + CELL / 2, HEAD, client, look)
+            page.upright_text(left_of(panel, column) + CELL / 2, HEAD, client, look_of(client))
     y, group = HEAD - ROW / 2, ""
     for incident in incidents:
         if groups[incident] != group:
@@ -73,4 +103,6 @@ def draw(results: Results) -> str:
               "Bold: in some round, the client had not recovered 15 s after the servers accepted writes again."]
     for line, words in enumerate(legend):
         page.text(MARGIN + CELL + 6, y + 27.5 + line * ROW, words, "faint")
+    if pools:
+        draw_shares(page, height + ROW / 2, width, results)
     return str(page)

@@ -1,11 +1,15 @@
 """The load programs in clients/, one for each client.
 
     PROGRAM --describe      prints the client's version, and a line with its settings; fails if the client is missing
-    PROGRAM NAME cluster|sentinel|single HOST:PORT,...      runs until it is killed
+    PROGRAM NAME cluster|sentinel|single HOST:PORT,... [pool]      runs until it is killed
 
 A program subscribes to `news`, and in a cluster to the shard channel `{b}news`. It has two callers for each of the tags
 {b}, {c} and {a}, which share one client. One pushes 0, 1, 2 ... to the list TAG + NAME + ":list". The other sets
 TAG + NAME + ":value" to each number, and reads it. A caller has one call open, and starts at most one in 60 ms.
+
+With `pool`, six workers take the place of the callers. Request N arrives after N * 10 ms, and is for the tag N % 3. It
+pushes N if that is even, and sets the value otherwise. Workers take the requests in their order. One that has waited
+for more than 0.5 s is an error, without a call. START is the time of its arrival.
 
 The program prints these lines, with seconds of the monotonic clock. `stale` is a GET that misses the SET before it.
 

@@ -23,6 +23,7 @@ class Measure:
     of: Callable[[Figures], float]
     least_lead: float  # A smaller difference between two clients is chance.
     least_part: float = 0  # The same, as a part of valkeyxx's figure.
+    is_more_better: bool = False
 
 
 # Whether one write more falls into a stall of replication depends only on when the caller has started.
@@ -33,6 +34,13 @@ FAILED = Measure("callers with an error", lambda f: f["failed"], 1)
 MISSED = Measure("messages missed", lambda f: f["missed"], 2)
 WRITES_STUCK = Measure("writes not back", lambda f: f["writes_stuck"], 0.3)
 MESSAGES_STUCK = Measure("messages not back", lambda f: f["messages_stuck"], 0.3)
+SERVED = Measure("requests for the healthy shards that are served in time", lambda f: f["served"], 2,
+                 is_more_better=True)
+
+
+def with_pool(results: Results) -> list[str]:
+    """The incidents that have the measure SERVED."""
+    return [name for name, figures in results["rounds"][0].items() if any("served" in f for f in figures.values())]
 
 
 def mean(results: Results, incident: str, client: str, measure: Measure) -> float | None:
@@ -46,21 +54,27 @@ def is_ahead(results: Results, incident: str, client: str, measure: Measure) -> 
     theirs, ours = mean(results, incident, client, measure), mean(results, incident, OURS, measure)
     if client == STORE or theirs is None or ours is None:
         return False
-    return ours - theirs >= max(measure.least_lead, measure.least_part * ours)
+    lead = theirs - ours if measure.is_more_better else ours - theirs
+    return lead >= max(measure.least_lead, measure.least_part * ours)
 
 
 def details(incident: str, figures: dict[str, Figures]) -> str:
-    """Leaves out what is 0."""
-    lines = [f"  {client:11}" + "  ".join(f"{name} {value}" for name, value in each.items() if value)
+    """Leaves out the harm that is 0."""
+    lines = [f"  {client:11}" + "  ".join(f"{name} {value}" for name, value in each.items()
+                                          if value or name == "served")
              for client, each in figures.items()]
     return "\n".join([incident, *lines])
 
 
+def span(values: list[float]) -> str:
+    least, greatest = round(min(values)), round(max(values))
+    return f"{least:,}" if least == greatest else f"{least:,} to {greatest:,}"
+
+
 def total(results: Results, client: str, measure: Measure) -> str:
     """The least and the greatest sum of a round."""
-    sums = [round(sum(measure.of(figures[client]) for figures in each.values() if client in figures))
-            for each in results["rounds"]]
-    return f"{min(sums):,}" if min(sums) == max(sums) else f"{min(sums):,} to {max(sums):,}"
+    return span([sum(measure.of(figures[client]) for figures in each.values() if client in figures)
+                 for each in results["rounds"]])
 
 
 def report(results: Results) -> str:
@@ -72,6 +86,12 @@ def report(results: Results) -> str:
     for client in results["clients"]:
         incidents = sum(client in figures for figures in results["rounds"][0].values())
         lines.append(f"| {client} | {incidents} | " + " | ".join(total(results, client, m) for m in measures) + " |")
+    if pools := with_pool(results):
+        lines += ["", f"While a shard is dead: {SERVED.title}.", "",
+                  "| client | " + " | ".join(pools) + " |", "|---|" + "--:|" * len(pools)]
+        for client in results["clients"]:
+            shares = (span([SERVED.of(each[name][client]) for each in results["rounds"]]) for name in pools)
+            lines.append(f"| {client} | " + " | ".join(f"{share} %" for share in shares) + " |")
     lines += ["", "| client | version | settings |", "|---|---|---|"]
     lines += [f"| {name} | {its['version']} | {its['settings']} |" for name, its in results["clients"].items()]
     return "\n".join(lines)

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from incidents.catalogue import Incident, pause
 from incidents.deployments import Deployment
-from incidents.figures import LAST_SECONDS, Course, Figures, measure
+from incidents.figures import LAST_SECONDS, Course, Figures, measure, served_share
 from incidents.programs import TAGS, Program
 from processes import Failure, run, wait_until
 
@@ -45,10 +45,10 @@ class Publisher(threading.Thread):
                 return
 
 
-def start_load(program: Program, site: Deployment) -> subprocess.Popen[bytes]:
+def start_load(program: Program, site: Deployment, has_pool: bool) -> subprocess.Popen[bytes]:
+    words = [program.name, site.mode, ",".join(site.seeds), *(["pool"] if has_pool else [])]
     with open(f"{program.name}.out", "w") as output, open(f"{program.name}.log", "w") as errors:
-        return subprocess.Popen([*program.command, program.name, site.mode, ",".join(site.seeds)],
-                                stdin=subprocess.DEVNULL, stdout=output, stderr=errors)
+        return subprocess.Popen([*program.command, *words], stdin=subprocess.DEVNULL, stdout=output, stderr=errors)
 
 
 def output_of(name: str) -> str:
@@ -73,14 +73,16 @@ def take_through(incident: Incident, programs: Sequence[Program]) -> dict[str, F
     site = incident.deployment()
     publisher = Publisher(site)
     publisher.start()
-    loads = {p.name: start_load(p, site) for p in programs if p.has_sentinel or site.mode != "sentinel"}
-    signs = [f"get {len(TAGS) - 1} ", *(f"message {channel}" for channel in publisher.commands)]
+    loads = {p.name: start_load(p, site, incident.has_pool)
+             for p in programs if p.has_sentinel or site.mode != "sentinel"}
+    signs = [f"set {len(TAGS) - 1} ", *(f"message {channel}" for channel in publisher.commands)]
     for name, sign in itertools.product(loads, signs):
         wait_until(f"{name} prints '{sign}'", lambda: sign in output_of(name))
     pause(3)
 
     began = time.monotonic()
     incident.happen(site)
+    repaired = time.monotonic()
     time.sleep(WATCH)
     publisher.is_over.set()
     publisher.join()
@@ -92,5 +94,9 @@ def take_through(incident: Incident, programs: Sequence[Program]) -> dict[str, F
         load.kill()
     for load in loads.values():
         load.wait()
-    return {name: measure(course, output_of(name), [site.elements_of(f"{tag}{name}:list") for tag in TAGS])
-            for name in loads}
+    figures = {name: measure(course, output_of(name), [site.elements_of(f"{tag}{name}:list") for tag in TAGS])
+               for name in loads}
+    if incident.has_pool:
+        for name, each in figures.items():
+            each["served"] = served_share(output_of(name), began, repaired)
+    return figures

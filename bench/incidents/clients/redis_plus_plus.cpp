@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 constexpr auto timeout = 5000ms;
 constexpr auto cluster_timeout = timeout / 2;
 constexpr auto sentinel_timeout = 200ms;  // "Redis Sentinel"
-constexpr std::size_t pool_size = 6;      // no caller waits for the connection of another
+constexpr std::size_t pool_size = 6;      // no caller or worker waits for the connection of another
 
 #ifdef REDIS_PLUS_PLUS_HAS_redisEnableKeepAliveWithInterval
 constexpr const char* keep_alive = "keep_alive_s=2";
@@ -78,14 +78,14 @@ void listen(Subscribe subscribe) {
 }
 
 template <class Client>
-void run(const std::string& name, Client& client) {
+void run(const load::arguments& arguments, Client& client) {
     listen([&client] {
         auto subscriber = client.subscriber();
         subscriber.subscribe(load::channel);
         return subscriber;
     });
-    load::run_callers(
-        name, [&](const std::string& key, const std::string& value) { client.rpush(key, value); },
+    load::run_load(
+        arguments, [&](const std::string& key, const std::string& value) { client.rpush(key, value); },
         [&](const std::string& key, const std::string& value) { client.set(key, value); },
         [&](const std::string& key) { return client.get(key); });
 }
@@ -107,7 +107,7 @@ void connect_and_run(const load::arguments& arguments) {
         sentinels.connect_timeout = sentinels.socket_timeout = sentinel_timeout;
         redis::Redis client{std::make_shared<redis::Sentinel>(sentinels), load::service, redis::Role::MASTER, options,
                             pool};
-        run(arguments.name, client);
+        run(arguments, client);
         return;
     }
     const auto [host, port] = host_and_port(arguments.addresses.at(0));  // RedisCluster takes only one, too
@@ -115,7 +115,7 @@ void connect_and_run(const load::arguments& arguments) {
     options.port = port;
     if (arguments.mode == "single") {
         redis::Redis client{options, pool};
-        run(arguments.name, client);
+        run(arguments, client);
         return;
     }
     redis::RedisCluster client{options, pool};
@@ -124,7 +124,7 @@ void connect_and_run(const load::arguments& arguments) {
         subscriber.ssubscribe(load::shard_channel);
         return subscriber;
     });
-    run(arguments.name, client);
+    run(arguments, client);
 }
 
 }  // namespace

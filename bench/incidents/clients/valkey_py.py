@@ -18,6 +18,9 @@ CHANNEL = "news"
 SHARD_CHANNEL = "{b}news"
 SERVICE = "main"
 PACE = 0.06
+WORKERS = 6
+ARRIVAL = 0.01  # between the requests for the pool
+LONGEST_WAIT = 0.5  # of a request for a worker
 
 # valkey-py has no deadline for a call, so the timeouts of its attempts add up to the 5 s of the other clients.
 RETRIES = 3  # retry.rst; also the default of cluster_error_retry_attempts
@@ -65,16 +68,26 @@ def say(*words: object) -> None:
         sys.stdout.flush()
 
 
-def call(kind: str, shard: int, number: int, action: Callable[[], object]) -> bool:
-    """Runs `action`, which returns False for a stale reply, prints the outcome, and keeps the pace. True: "ok"."""
-    start = time.monotonic()
+def record(kind: str, shard: int, number: int, start: float, action: Callable[[], object]) -> bool:
+    """Runs `action`, which returns False for a stale reply, and prints the outcome. True: it was "ok"."""
     try:
         outcome = "stale" if action() is False else "ok"
     except Exception as failure:  # not all that the client raises is a ValkeyError
         outcome = " ".join(f"error {type(failure).__name__}: {failure}".split())
     say(kind, shard, number, f"{start:.6f}", f"{time.monotonic():.6f}", outcome)
-    time.sleep(max(0.0, start + PACE - time.monotonic()))
     return outcome == "ok"
+
+
+def sleep_until(moment: float) -> None:
+    time.sleep(max(0.0, moment - time.monotonic()))
+
+
+def call(kind: str, shard: int, number: int, action: Callable[[], object]) -> bool:
+    """Like record(), and keeps the pace of a caller."""
+    start = time.monotonic()
+    is_ok = record(kind, shard, number, start, action)
+    sleep_until(start + PACE)
+    return is_ok
 
 
 def push(client: Any, shard: int, prefix: str) -> None:
@@ -87,6 +100,33 @@ def set_and_get(client: Any, shard: int, prefix: str) -> None:
     for n in itertools.count():
         is_written = call("set", shard, n, lambda: client.set(key, n))
         call("get", shard, n, lambda: client.get(key) == str(n) or not is_written)
+
+
+def start_callers(name: str, client: Any) -> None:
+    for shard, tag in enumerate(TAGS):
+        for caller in (push, set_and_get):
+            threading.Thread(target=caller, args=(client, shard, tag + name), daemon=True).start()
+            time.sleep(PACE / 6)
+
+
+def start_pool(name: str, client: Any) -> None:
+    """The number of a request gives the time of its arrival, so a counter is the whole queue."""
+    origin, numbers = time.monotonic(), itertools.count()
+
+    def serve(write: Callable[[str, int], object], key: str, n: int, start: float) -> None:
+        if time.monotonic() > start + LONGEST_WAIT:
+            raise TimeoutError("no worker was free")
+        write(key, n)
+
+    def work() -> None:
+        for n in numbers:
+            start, shard = origin + n * ARRIVAL, n % len(TAGS)
+            kind, write, suffix = ("push", client.rpush, "list") if n % 2 == 0 else ("set", client.set, "value")
+            sleep_until(start)
+            record(kind, shard, n, start, lambda: serve(write, f"{TAGS[shard]}{name}:{suffix}", n, start))
+
+    for _ in range(WORKERS):
+        threading.Thread(target=work, daemon=True).start()
 
 
 def consume(receive: Callable[[], Any]) -> None:
@@ -132,10 +172,11 @@ def main(words: list[str]) -> int:
         say(valkey.__version__)
         say(SETTINGS)
         return 0
-    if len(words) != 3 or words[1] not in ("cluster", "sentinel", "single"):
-        print("arguments: --describe, or NAME cluster|sentinel|single HOST:PORT,...", file=sys.stderr)
+    has_pool = words[3:] == ["pool"]
+    if (len(words) != 3 and not has_pool) or words[1] not in ("cluster", "sentinel", "single"):
+        print("arguments: --describe, or NAME cluster|sentinel|single HOST:PORT,... [pool]", file=sys.stderr)
         return 2
-    name, mode, addresses = words
+    name, mode, addresses = words[:3]
     parts = (address.rpartition(":") for address in addresses.split(","))
     nodes = [(host, int(port)) for host, _, port in parts]
     client = connect(mode, nodes)
@@ -144,10 +185,7 @@ def main(words: list[str]) -> int:
     threading.Thread(target=listen, args=(follow_channel, listener), daemon=True).start()
     if mode == "cluster":
         threading.Thread(target=listen, args=(follow_shard_channel, listener), daemon=True).start()
-    for shard, tag in enumerate(TAGS):
-        for caller in (push, set_and_get):
-            threading.Thread(target=caller, args=(client, shard, tag + name), daemon=True).start()
-            time.sleep(PACE / 6)
+    (start_pool if has_pool else start_callers)(name, client)
     threading.Event().wait()  # until the program is killed
     return 0
 

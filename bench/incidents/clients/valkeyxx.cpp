@@ -33,8 +33,8 @@ void run(const arguments& given, bool is_store) {
         }
     }};
     using text = const std::string&;
-    run_callers(
-        given.name, [&](text key, text value) { servers.execute(commands::rpush(key, value)); },
+    run_load(
+        given, [&](text key, text value) { servers.execute(commands::rpush(key, value)); },
         [&](text key, text value) { servers.execute(commands::set(key, value)); },
         [&](text key) { return servers.execute(commands::get(key)); });
 }
