@@ -7,8 +7,9 @@
 namespace valkeyxx::io {
 
 struct transfer {
-    std::size_t bytes = 0;    ///< transferred; 0 without an error: nothing can be transferred now
-    std::error_code failure;  ///< the connection is unusable; end of file is `std::errc::connection_reset`
+    std::size_t bytes = 0;  ///< transferred; 0 without an error: nothing can be transferred now
+    /// The connection is unusable. End of file is `std::errc::connection_reset`, and a real reset the system's code.
+    std::error_code failure;
     explicit operator bool() const noexcept { return !failure; }
 };
 

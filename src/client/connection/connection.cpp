@@ -591,7 +591,8 @@ error connection::lost_by(std::error_code ec) noexcept {
 }
 
 void connection::ended(std::error_code ec) noexcept {
-    if (ending_.has_begun()) return ending_.closed_by_peer();
+    const bool is_end_of_file = ec == std::make_error_code(std::errc::connection_reset);
+    if (ending_.has_begun()) return is_end_of_file ? ending_.closed_by_peer() : ending_.finish();
     out_.count_written();
     // A write that has failed first has taken the reason from the socket, which then only reports an end.
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;

@@ -193,7 +193,6 @@ class connection final : public std::enable_shared_from_this<connection>,
         const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
-        if (sink.may_call_scripts()) last_plain_write_ = command_id::eval;
         if (sink.only_publishes()) last_plain_write_ = command_id::spublish;
         return added;
     }
@@ -479,10 +478,8 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether it is the one that all commands for the node share.
     [[nodiscard]] bool is_common() const noexcept { return !reading_only_ && !exclusive_ && !is_listener_only(); }
-    /// Tells the engine if the last plain write since the last call was SPUBLISH, and the role_guard if it was a
-    /// script. They know of tracked ones.
+    /// Tells the engine if the last plain write since the last call was SPUBLISH. It knows of tracked ones.
     void report_plain_write() {
-        role_.note(info_of(last_plain_write_));
         if (std::exchange(last_plain_write_, command_id::raw) == command_id::spublish) [[unlikely]]
             context_.node_listener().publishes(*this);
     }

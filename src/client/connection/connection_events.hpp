@@ -56,6 +56,8 @@ class request_events {
     [[nodiscard]] virtual bool held_back(request& r) = 0;
     /// The request was not sent, since there is no connection.
     virtual void unsent(request& r, const error& why) noexcept = 0;
+    /// Replies have arrived while a write that was given up had none.
+    virtual void caught_up(const connection& c) noexcept = 0;
     /// A connection that was ready is about to end. It still has its requests.
     virtual void closing(connection& c, const connection_end& how) noexcept = 0;
     /// The connection has ended before the replies arrived. The requests are in the order in which they were sent.

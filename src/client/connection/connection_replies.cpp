@@ -389,6 +389,10 @@ bool connection::parse() noexcept try {
         }
     }
     in_.trim();
+    if (after_given_up_write_ != 0) [[unlikely]] {
+        if (oldest() >= after_given_up_write_) after_given_up_write_ = 0;
+        context_.request_listener().caught_up(*this);
+    }
     if (latency_.is_answered(mux_.front())) [[unlikely]]
         end_measurement();
     if (queue_.awaits_replies() && mux_.empty()) [[unlikely]]
@@ -470,7 +474,7 @@ void connection::take_text() {
 // The request was on its way when the client learned of the change. A script may have published a message, so it cannot
 // count as not run.
 bool connection::discards_reply_to(request& r) noexcept {
-    const bool needs_primary = role_.is_replica() && role_.withholds(r);
+    const bool needs_primary = role_.is_replica() && role_.needs_primary(r);
     if (needs_primary && routing::leaves_no_trace(r.facts())) {
         context_.request_listener().withheld(r);
         return true;

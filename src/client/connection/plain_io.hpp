@@ -42,11 +42,6 @@ class plain_sink {
         const auto common = static_cast<command_flags>(common_flags_);
         return has(common, command_flags::pubsub) && !has(common, command_flags::readonly);
     }
-    /// False if all of them read, or all write.
-    [[nodiscard]] bool may_call_scripts() const noexcept {
-        const auto common = static_cast<command_flags>(common_flags_);
-        return !has(common, command_flags::readonly) && !has(common, command_flags::write);
-    }
     [[nodiscard]] const protocol::multiplexer<request>::filler& entries() const noexcept { return entries_; }
 
   private:

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <utility>
+#include <vector>
 
 #include "client/discovery/become_cluster.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
+#include "command_core/keys.hpp"
 #include "protocol/run_id_memory.hpp"
 #include "routing/reads/primary_rule.hpp"
 #include "routing/request_text.hpp"
@@ -37,10 +40,13 @@ std::string server_at(engine& e, routing::node_id node) {
     return open != nullptr ? server_of(*open) : std::string{};
 }
 
-// EVAL script numkeys key ...
-std::string first_key_of_script(const request& r) {
-    const auto words = routing::words_of(r.bytes());
-    return words.size() > 3 && words[2] != "0" ? std::string{words[3]} : std::string{};
+// One that the user may probably read. Of a transaction, only the first command counts.
+std::string first_key_of(const request& r) {
+    const auto words = routing::words_of(r.bytes(), r.facts().how == handling::transaction ? 1 : 0);
+    const listed_command* const info = routing::listed(words);
+    std::vector<std::uint32_t> keys;
+    const bool has_key = info != nullptr && find_keys(*info, words, keys) == key_search::found && !keys.empty();
+    return has_key ? std::string{words[keys.front()]} : std::string{};
 }
 
 }  // namespace
@@ -109,7 +115,7 @@ bool single_server_updater::means_replica() const noexcept {
 routing::successor single_server_updater::refused(connection& on, const routing::redirect& said, const request& r) {
     const bool redirects = said.kind == routing::rejection::redirect;
     const search::address named = redirects && said.target ? address_of(*said.target, on.node()) : search::no_address;
-    if (!redirects) script_key_ = said.of_script ? std::optional{first_key_of_script(r)} : std::nullopt;
+    if (!redirects) script_key_ = said.of_script ? std::optional{first_key_of(r)} : std::nullopt;
     on.role().doubt();
     if (connection* const shared = engine_.nodes().shared_connection(on.node())) shared->role().doubt();
     // The search does not reach it, and it may be the only connection at a wrong server.

@@ -24,8 +24,8 @@ bool is_withheld(const command_facts& command, read_wish wish, way_to_replica wa
     // The library's scans ask for the primary only to keep their cursor at one server.
     const bool insists = wish == read_wish::primary && info.reach != command_reach::cursor;
     if (wish == read_wish::replica || (way.is_accepted && !insists)) return false;
-    if (command.how == handling::transaction) return !way.redirects_reads && command.route != key_route::any;
-    if (calls_program(info)) return true;
+    if (command.how == handling::transaction) return command.route != key_route::any;  // It may call a script.
+    if (calls_program(info) || info.id == command_id::exec) return true;
     // What follows MULTI cannot be withheld, and a command that the client does not know may be a read.
     const bool may_read =
         info.has(command_flags::readonly) || info.id == command_id::multi || &info == &info_of(command_id::raw);
@@ -34,10 +34,6 @@ bool is_withheld(const command_facts& command, read_wish wish, way_to_replica wa
 
 bool leaves_no_trace(const command_facts& command) noexcept {
     return command.how == handling::transaction ? command.repeatable : command.info->has(command_flags::readonly);
-}
-
-bool may_read_unseen(const listed_command& command) noexcept {
-    return calls_program(command) && !command.has(command_flags::of_pattern);
 }
 
 bool changes_its_server(const listed_command& command) noexcept {

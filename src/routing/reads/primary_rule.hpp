@@ -1,7 +1,7 @@
 // What the server of a single-server client may answer if it is a replica: see decision 051.
 //
 // Valkey 8 refuses most commands by itself, with REDIRECT. This rule covers what a replica would answer with its own
-// data: scripts, and all reads at a server without REDIRECT.
+// data: scripts, also in a transaction, and all reads at a server without REDIRECT.
 #pragma once
 
 #include <chrono>
@@ -38,14 +38,11 @@ struct way_to_replica {
 /// Whether a command that a replica has answered can count as not run.
 [[nodiscard]] bool leaves_no_trace(const command_facts& command) noexcept;
 
-/// Whether the command runs a user's script or function which a replica accepts without REDIRECT.
-[[nodiscard]] bool may_read_unseen(const listed_command& command) noexcept;
-
 /// Whether the command changes the server that runs it, and not its data. If the client has left the replica in its URL
 /// for the primary, either of them may be meant.
 [[nodiscard]] bool changes_its_server(const listed_command& command) noexcept;
 
-/// How often a connection in use asks for the role of a server that would not report its demotion.
+/// How often a connection in use asks for the role of its server, which would not report its demotion to a script.
 inline constexpr std::chrono::seconds between_role_checks{5};
 
 /// The refusal of a command that is withheld.

@@ -1,6 +1,7 @@
 #include "network/link.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstring>
 
 #include "network/network.hpp"
@@ -10,7 +11,8 @@ namespace {
 
 constexpr std::size_t bytewise = 96;  // of what is sent at once, only so much goes byte by byte
 
-std::error_code closed() {
+std::error_code closed(bool is_reset) {
+    if (is_reset) return {ECONNRESET, std::system_category()};
     return std::make_error_code(std::errc::connection_reset);
 }
 
@@ -37,7 +39,7 @@ io::transfer link::read(std::span<char> into) noexcept {
         }
         return {.bytes = n, .failure = {}};
     }
-    if (down_.ended || !client_open_) return {.bytes = 0, .failure = closed()};
+    if (down_.ended || !client_open_) return {.bytes = 0, .failure = closed(down_.was_reset)};
     return {};
 }
 
@@ -171,7 +173,10 @@ void link::vanish() {
 }
 
 void link::tell_dead() {
-    net_.time().after(server_.latency(), [self = shared_from_this()] { self->deliver_end(self->down_); });
+    net_.time().after(server_.latency(), [self = shared_from_this()] {
+        self->down_.was_reset = !self->down_.ended;
+        self->deliver_end(self->down_);
+    });
 }
 
 void link::send(pipe& p, std::string_view bytes) {

@@ -108,6 +108,7 @@ class link final : public std::enable_shared_from_this<link> {
         time_point last{};         // when the last segment arrives
         bool end_stalled = false;  // so does the end of the stream
         bool ended = false;        // the end has arrived
+        bool was_reset = false;    // that end is no orderly one
     };
 
     io::transfer take(std::string_view bytes) noexcept;

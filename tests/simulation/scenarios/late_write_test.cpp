@@ -78,6 +78,16 @@ SCENARIO(a_late_write, on_a_connection_that_stays_open_runs_before_that_of_a_ses
     EXPECT_EQ(value_after_arrival(), "new");
 }
 
+SCENARIO_FOR(a_late_write, holds_a_call_apart_no_longer_than_until_its_reply, client_kind kind, synchronous,
+             asynchronous) {
+    either_client c{kind, settings()};
+    call(c, set("k", "start")).value();
+    call(c, get("k").apart()).value();
+    node.set_round_trip(20ms);
+    EXPECT_EQ(ending_of(call(c, set("k", "old").within(2ms))), "timed_out, may have run");
+    EXPECT_EQ(call(c, get("k").apart().within(60ms)).value(), "old");
+}
+
 SCENARIO_FOR(a_late_write, is_awaited_by_a_call_that_then_runs_apart, bool is_pipeline, false, true) {
     async_client c{settings()};
     call(c, set("k", "start")).value();
@@ -143,6 +153,16 @@ SCENARIO_FOR(a_failed_pop, is_stopped_if_the_server_has_not_ended_its_block, boo
     async_client c{settings()};
     const auto pop = start_pop(c, has_arrived);
     c.disconnect();
+    EXPECT_EQ(ending_of(pop.get()), "connection_lost, may have run");
+    expect_that_it_takes_no_later_job(c);
+}
+
+SCENARIO(a_failed_pop, is_stopped_if_a_firewall_answers_the_end_of_its_block) {
+    async_client c{settings()};
+    const auto pop = start_pop(c, true);
+    c.disconnect();
+    pass(50ms);
+    node.connections.reset_by_firewall();
     EXPECT_EQ(ending_of(pop.get()), "connection_lost, may have run");
     expect_that_it_takes_no_later_job(c);
 }

@@ -339,6 +339,31 @@ SCENARIO_FOR(single_server, delivers_no_reply_of_a_script_five_seconds_after_its
     EXPECT_EQ(ending_of(c.try_execute(reads.call({"k"}))), "ok");
 }
 
+SCENARIO_FOR(single_server, delivers_no_reply_of_the_first_script_after_its_demotion, std::string_view way, "alone",
+             "in a transaction", "after MULTI") {
+    const auto reads = raw("EVAL", simulation::scripts::reading_text, 1, "k");
+    transaction together;
+    together.add(reads);
+    client c{settings()};
+    session own = c.new_session();
+    own.execute(get("k"));
+    c.execute(get("k"));
+    fail_over();
+    pass(10s);
+    if (way == "after MULTI") {
+        own.execute(raw("MULTI"));
+        own.execute(reads);
+        EXPECT_EQ(ending_of(own.try_execute(raw("EXEC"))), "connection_lost, may have run");
+        return;
+    }
+    const auto run = [&] {
+        return way == "alone" ? ending_of(c.try_execute(reads)) : ending_of(c.try_execute(together));
+    };
+    EXPECT_EQ(run(), "connection_lost, may have run");
+    EXPECT_EQ(run(), "ok");
+    EXPECT_EQ(successor.count_of("EVAL"), 1);
+}
+
 SCENARIO(single_server, that_was_demoted_long_ago_passes_a_repeatable_script_on) {
     const script reads{simulation::scripts::reading_text};
     client c{settings()};
@@ -361,10 +386,11 @@ SCENARIO(single_server, without_redirects_answers_no_read_after_it_has_refused_a
     EXPECT_FALSE(c.try_execute(get("c").cached(1min)).has_value());
 }
 
-SCENARIO(single_server, that_redirects_is_not_asked_for_its_role_by_a_client_without_scripts) {
+SCENARIO(single_server, is_asked_for_its_role_every_five_seconds_while_it_is_used) {
     client c{settings()};
-    for (int i = 0; i < 20; ++i, pass(1s)) c.execute(get("k"));
-    EXPECT_EQ(former.count_of("HELLO"), 1);
+    for (int i = 0; i < 180; ++i, pass(100ms)) c.execute(get("k"));
+    pass(1min);
+    EXPECT_EQ(former.count_of("HELLO"), 1 + 3);
 }
 
 SCENARIO_FOR(single_server, that_is_a_replica_answers_with_prefer_replica, bool redirects, true, false) {

@@ -25,7 +25,6 @@ TEST(primary_rule, leaves_reads_to_a_server_that_redirects_them) {
 TEST(primary_rule, withholds_scripts_from_any_replica) {
     for (const auto& c : {raw("EVAL", "", 1, "k"), raw("EVALSHA", "a", 0), raw("FCALL", "f", 1, "k")}) {
         EXPECT_TRUE(withholds(c, with_redirect)) << c.encoded().name();
-        EXPECT_TRUE(may_read_unseen(*c.encoded().facts().info)) << c.encoded().name();
         EXPECT_FALSE(leaves_no_trace(c.encoded().facts())) << c.encoded().name();
     }
 }

@@ -49,7 +49,7 @@ void pop_ending::end_sending() noexcept {
     }
     out_.flush();
     if (!state_) return;
-    state_->has_ended_sending = true;
+    state_->has_ended_sending = !out_.unwritable();
     out_.end_sending();
 }
 

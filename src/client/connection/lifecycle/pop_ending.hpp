@@ -36,6 +36,7 @@ class pop_ending final : private timed {
     void look(io::time_point now) noexcept;
     /// The server has answered the pop without an element.
     void answered_in_vain(request& pop, reply_view reply) noexcept;
+    /// Without a reset, which may come from a firewall.
     void closed_by_peer() noexcept;
     /// Closes the connection now.
     void finish() noexcept;

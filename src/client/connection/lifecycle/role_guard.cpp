@@ -32,7 +32,7 @@ void role_guard::begin(const protocol::handshake& done) noexcept {
 }
 
 void role_guard::reset() noexcept {
-    is_active_ = is_replica_ = needs_tracking_ = has_run_programs_ = false;
+    is_active_ = is_replica_ = needs_tracking_ = false;
     due_ = io::time_point::max();
 }
 
@@ -42,8 +42,7 @@ void role_guard::set_role(bool is_replica) noexcept {
 }
 
 void role_guard::plan_check() noexcept {
-    const bool may_change_unseen = !redirects_reads_ || has_run_programs_ || is_replica_;
-    due_ = is_active_ && may_change_unseen ? io::clock::now() + routing::between_role_checks : io::time_point::max();
+    due_ = is_active_ ? io::clock::now() + routing::between_role_checks : io::time_point::max();
 }
 
 // The command that has told the role in the handshake. A session may have changed its protocol since.
@@ -61,17 +60,13 @@ void role_guard::ask_if_due() {
 }
 
 void role_guard::look_at(const request& r) {
-    if (r.is_from_user()) note(*r.facts().info);
-    if (due_ != io::time_point::max() && !is_replica_ && withholds(r)) ask_if_due();
+    // No question can follow MULTI.
+    const bool begins_transaction = r.is_from_user() && !r.order.after_multi && r.facts().info->id == command_id::multi;
+    if (!is_replica_ && (begins_transaction || withholds(r))) ask_if_due();
 }
 
 void role_guard::doubt() noexcept {
     if (is_active_ && !is_replica_) due_ = io::time_point::min();
-}
-
-void role_guard::note(const listed_command& command) noexcept {
-    if (!is_active_ || !routing::may_read_unseen(command) || std::exchange(has_run_programs_, true)) return;
-    due_ = std::min(due_, owner_.ready_at() + routing::between_role_checks);
 }
 
 void role_guard::answered(reply_view reply) noexcept {
@@ -86,8 +81,10 @@ void role_guard::answered(reply_view reply) noexcept {
     if (owner_.tracks()) context_.cache()->lost(owner_.node());
 }
 
-bool role_guard::withholds(const request& r) const noexcept {
-    if (!r.is_from_user() || r.is_wrapped() || r.order.after_multi) return false;
+bool role_guard::needs_primary(const request& r) const noexcept {
+    if (!r.is_from_user() || r.is_wrapped()) return false;
+    const bool is_exec = r.facts().info->id == command_id::exec && r.facts().how != handling::transaction;
+    if (r.order.after_multi != is_exec) return false;  // The server only queues or refuses it.
     // Its target is a server that the client knows as a replica, and not a primary that was demoted meanwhile.
     const bool names_replica = r.route.pinned != routing::no_node && context_.router().is_replica(owner_.node());
     if (names_replica && (r.route.session == nullptr || owner_.greeting().at_replica())) return false;

@@ -43,14 +43,14 @@ class role_guard {
     }
     /// The server has refused a command as a replica would.
     void doubt() noexcept;
-    /// The connection has carried this command.
-    void note(const listed_command& command) noexcept;
     /// For entry_kind::role and entry_kind::withheld.
     void answered(reply_view reply) noexcept;
 
     // --- requests; these require is_replica() ---
 
-    [[nodiscard]] bool withholds(const request& r) const noexcept;
+    /// Whether the server's reply to it must not be used.
+    [[nodiscard]] bool needs_primary(const request& r) const noexcept;
+    [[nodiscard]] bool withholds(const request& r) const noexcept { return !r.order.after_multi && needs_primary(r); }
     void write_in_place_of(request& r);
 
   private:
@@ -68,7 +68,6 @@ class role_guard {
     bool needs_tracking_ = false;
     bool takes_redirects_ = false;
     bool redirects_reads_ = false;
-    bool has_run_programs_ = false;
 };
 
 }  // namespace valkeyxx::clients

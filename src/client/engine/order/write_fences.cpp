@@ -78,11 +78,12 @@ auto write_fences::add(connection& on, const request& write) -> fence& {
         }
         follow_server(*f);
     }
+    f->only_blocks = f->only_blocks && write.facts().how == handling::blocks;
     const auto slots = slots_of(write);
     for (const routing::order_key slot : slots) {
-        if (by_slot_.contains({slot, f->number})) continue;
+        if (by_slot_.contains({f->node, slot, f->number})) continue;
         f->slots.push_back(slot);
-        by_slot_.emplace(std::pair{slot, f->number}, &*f);
+        by_slot_.emplace(std::tuple{f->node, slot, f->number}, &*f);
     }
     f->writes.add(slots, write.position, on.oldest(), engine_.counters().commands);
     return *f;
@@ -92,6 +93,11 @@ auto write_fences::add(connection& on, const request& write) -> fence& {
 void write_fences::place(fence& f, routing::node_id node, state now) noexcept {
     if (f.now == state::shared && now != state::shared) shared_.erase(f.number);
     count(f, false);
+    for (const routing::order_key slot : f.slots) {
+        auto entry = by_slot_.extract({f.node, slot, f.number});
+        if (entry) std::get<0>(entry.key()) = node;  // It is missing if there was no memory.
+        by_slot_.insert(std::move(entry));
+    }
     f.node = node;
     f.now = now;
     count(f, true);
@@ -155,7 +161,7 @@ void write_fences::lift(position f) noexcept {
     const bool has_held = f->now != state::shared || f->is_watched;
     count(*f, false);
     shared_.erase(f->number);
-    for (const routing::order_key slot : f->slots) by_slot_.erase({slot, f->number});
+    for (const routing::order_key slot : f->slots) by_slot_.erase({node, slot, f->number});
     if (const auto latest = by_connection_.find(f->key); latest != by_connection_.end() && latest->second == f)
         by_connection_.erase(latest);
     all_.erase(f);
@@ -207,6 +213,11 @@ bool write_fences::precede(const command_facts& command) const noexcept {
                const fence& f = *each.second;
                return !f.is_answered() && f.writes.precede({&keys, 1}, f.on.open()->oldest());
            });
+}
+
+void write_fences::got_replies(const connection& on) noexcept {
+    const auto f = find(on);
+    if (f != all_.end() && f->is_watched) f->is_answered() ? lift(f) : wake_waiting();
 }
 
 void write_fences::answered(const connection& on) noexcept {
@@ -310,7 +321,7 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
     if (std::ranges::any_of(slots, [](routing::order_key slot) { return slot >= routing::no_slot; }))
         return is_concerned(r, true) && std::ranges::any_of(all_, holds_it);
     const auto is_fenced = [&](routing::order_key slot) {
-        return std::any_of(by_slot_.lower_bound({slot, 0}), by_slot_.upper_bound({slot, UINT64_MAX}),
+        return std::any_of(by_slot_.lower_bound({node, slot, 0}), by_slot_.upper_bound({node, slot, UINT64_MAX}),
                            [&](const auto& each) { return holds_it(*each.second); });
     };
     return is_fenced(routing::every_slot) || std::ranges::any_of(slots, is_fenced);
@@ -323,8 +334,9 @@ bool write_fences::holds(const fence& f, const request& r, std::span<const routi
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // It would wait for ever if writes for its slot keep timing out.
-    return f.writes.precede(slots, on ? on->oldest() : f.oldest, f.now == state::shared ? r.number() : UINT64_MAX);
+    // It would wait for ever if writes for its slot keep failing.
+    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !r.order.may_arrive);
+    return f.writes.precede(slots, on ? on->oldest() : f.oldest, passes_later_ones ? r.number() : UINT64_MAX);
 }
 
 bool write_fences::looks_at(request& r, routing::node_id node) {

@@ -14,6 +14,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -40,6 +41,8 @@ class write_fences final : private timed {
     /// Whether such a write for the keys of the command is on a connection that calls share. The command has to follow
     /// it there.
     [[nodiscard]] bool precede(const command_facts& command) const noexcept;
+    /// The connection has got some replies, for which calls may wait.
+    void got_replies(const connection& on) noexcept;
     /// An exclusive connection has all its replies.
     void answered(const connection& on) noexcept;
 
@@ -83,7 +86,8 @@ class write_fences final : private timed {
         state now = state::shared;
         std::vector<routing::order_key> slots{};  // in `by_slot_`
         bool is_watched = false;                  // by the timer: it is `exclusive`, or a call waits for it
-        bool by_server = false;                   // see connection_end
+        bool only_blocks = true;  // all its writes do, so the calls that were open have no order with them
+        bool by_server = false;   // see connection_end
         routing::given_up_writes writes{};
         std::uint64_t oldest = 0;  // of its connection: when the timer last looked, or when it was closed
         // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
@@ -130,8 +134,8 @@ class write_fences final : private timed {
 
     engine& engine_;
     std::list<fence> all_;  // There may be one for each of thousands of connections.
-    std::unordered_map<const connection*, position> by_connection_;                 // the latest
-    std::map<std::pair<routing::order_key, std::uint64_t>, const fence*> by_slot_;  // and by number
+    std::unordered_map<const connection*, position> by_connection_;                                    // the latest
+    std::map<std::tuple<routing::node_id, routing::order_key, std::uint64_t>, const fence*> by_slot_;  // and number
     std::map<std::uint64_t, position> shared_;  // those in that state, by number: a few for each node
     std::uint64_t fences_made_ = 0;
     io::time_point next_sweep_{};  // for those that are too old

@@ -339,6 +339,10 @@ void request_recovery::unsent(request& r, const error& why) noexcept {
     engine_.proceed(r, [&] { lost(r, loss, end); });
 }
 
+void request_recovery::caught_up(const connection& c) noexcept {
+    engine_.fences().got_replies(c);
+}
+
 void request_recovery::closing(connection& c, const connection_end& how) noexcept {
     engine_.fences().closing(c, how);
 }
@@ -378,7 +382,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
                               : error{errc::client_closed, "the client was closed before the reply arrived"};
         return engine_.fail(r, why, how.sent ? executed::unknown : executed::no);
     }
-    if (r.order.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
+    if (r.order.detour == routing::detour::taken && !end.was_ready && !how.sent) return leave_detour(r);
     if (r.is_question() && how.sent && end.by_server && end.node != routing::no_node)
         engine_.connect_state_of(end.node).questions.hung_up(r.facts().info->id, end.since, io::clock::now());
     if (r.is_from_user() && r.route.attempt.at() != routing::no_node) {

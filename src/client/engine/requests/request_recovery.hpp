@@ -26,6 +26,7 @@ class request_recovery final : public request_events {
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool held_back(request& r) override;
     void unsent(request& r, const error& why) noexcept override;
+    void caught_up(const connection& c) noexcept override;
     void closing(connection& c, const connection_end& how) noexcept override;
     void lost(std::span<const casualty> all, const connection_end& how) noexcept override;
     void unreadable(request& r, const error& why) noexcept override;
