@@ -81,11 +81,13 @@ END
 }
 
 # build COMPILER [OPTION...]: no --output_user_root, since the helpers of this Bazel find their libraries from the default.
+# The sandbox would hide a checkout in /tmp.
 build() (
     cd "$work/project"
     CC=$1 "$tools/bazel/bin/bazel" --batch --nohome_rc --nosystem_rc --output_base="$work/bazel" \
         --server_javabase="$tools/bazel/lib/jvm" build //:hello --jobs="$jobs" --registry="file://$work/registry" \
-        --noenable_workspace --lockfile_mode=off --experimental_repository_disable_download "${overrides[@]}" "${@:2}"
+        --sandbox_add_mount_pair=/tmp --noenable_workspace --lockfile_mode=off --experimental_repository_disable_download \
+        "${overrides[@]}" "${@:2}"
 )
 
 # await COMMAND...
