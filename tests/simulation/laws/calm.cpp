@@ -150,8 +150,8 @@ class failed_call {
     // It has failed unsent in place of a timeout: the delay had begun a whole timeout earlier, and had hardly ended.
     [[nodiscard]] bool has_left_wait_to_other_thread(node_set nodes) const {
         const plan& p = stage_.plan.servers;
-        if (!stage_.plan.synchronous || stage_.plan.callers < 2 || p.shards < 2 || failure_ != errc::cannot_connect)
-            return false;
+        if (!stage_.plan.synchronous || stage_.plan.callers < 2 || p.shards < 2) return false;
+        if (!call_.failed_with(errc::cannot_connect)) return false;
         const auto was_delayed_until = [&](time_point when) {
             return (stage_.history.during(nodes, when - after_delay - settings().connect_timeout, when) & waits) != 0;
         };
