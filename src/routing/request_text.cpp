@@ -40,6 +40,13 @@ const listed_command* listed(const std::vector<std::string_view>& words) noexcep
     return find_command(words[0], words.size() > 1 ? words[1] : std::string_view{});
 }
 
+const listed_command* first_listed(std::string_view requests) noexcept {
+    std::size_t at = 0;
+    const std::size_t words = resp::read_header(requests, at);
+    const std::string_view name = resp::read_word(requests, at);
+    return find_command(name, words > 1 ? resp::read_word(requests, at) : std::string_view{});
+}
+
 std::string_view name_in(const std::vector<std::string_view>& words) noexcept {
     const listed_command* const known = listed(words);
     return known != nullptr ? known->name : words[0];

@@ -23,6 +23,8 @@ std::size_t request_size(std::string_view requests);
 
 /// The command of a request in the command table; nullptr if it is not there.
 const listed_command* listed(const std::vector<std::string_view>& words) noexcept;
+/// The same for the first of these requests.
+const listed_command* first_listed(std::string_view requests) noexcept;
 
 /// The name of that command: that of the table, or else as the user has written it.
 std::string_view name_in(const std::vector<std::string_view>& words) noexcept;

@@ -1,12 +1,26 @@
 #include "routing/reads/primary_rule.hpp"
 
 #include "command_core/table.hpp"
+#include "routing/request_text.hpp"
 
 namespace valkeyxx::routing {
 namespace {
 
 bool calls_program(const listed_command& command) noexcept {
     return command.id == command_id::eval || command.id == command_id::evalsha || command.id == command_id::fcall;
+}
+
+// A server that redirects refuses a whole transaction for one command that reads or writes, but not for a script.
+bool is_answered_by_replica(const command_facts& transaction, std::string_view request, way_to_replica way) noexcept {
+    bool has_program = false;
+    for (; !request.empty(); request.remove_prefix(request_size(request))) {
+        const listed_command* const info = first_listed(request);
+        if (info == nullptr) continue;
+        const bool uses_data = info->has(command_flags::readonly) || info->has(command_flags::write);
+        if (uses_data && way.redirects_reads) return false;
+        has_program = has_program || calls_program(*info);
+    }
+    return has_program || (!way.redirects_reads && transaction.route != key_route::any);
 }
 
 }  // namespace
@@ -17,18 +31,18 @@ read_from usual_readers(const config& settings) noexcept {
     return stays && reads_at_named_server(settings) ? read_from::primary : settings.reads;
 }
 
-bool is_withheld(const command_facts& command, read_wish wish, way_to_replica way) noexcept {
+bool is_withheld(const command_facts& command, std::string_view request, read_wish wish, way_to_replica way) noexcept {
     const listed_command& info = *command.info;
     // Their scripts write a record, or belong to one that does.
     if (command.how == handling::once_script || command.how == handling::once_record) return false;
     // The library's scans ask for the primary only to keep their cursor at one server.
     const bool insists = wish == read_wish::primary && info.reach != command_reach::cursor;
     if (wish == read_wish::replica || (way.is_accepted && !insists)) return false;
-    if (command.how == handling::transaction) return command.route != key_route::any;  // It may call a script.
-    if (calls_program(info) || info.id == command_id::exec) return true;
-    // What follows MULTI cannot be withheld, and a command that the client does not know may be a read.
-    const bool may_read =
-        info.has(command_flags::readonly) || info.id == command_id::multi || &info == &info_of(command_id::raw);
+    if (command.how == handling::transaction) return is_answered_by_replica(command, request, way);
+    // What follows MULTI cannot be withheld, and may be a script.
+    if (calls_program(info) || info.id == command_id::multi || info.id == command_id::exec) return true;
+    // A command that the client does not know may be a read.
+    const bool may_read = info.has(command_flags::readonly) || &info == &info_of(command_id::raw);
     return may_read && !way.redirects_reads;
 }
 

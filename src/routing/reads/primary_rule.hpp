@@ -33,7 +33,8 @@ struct way_to_replica {
 
 /// Whether the client must keep the command from a replica, since that would answer it. Writes are left to the server.
 /// So are commands that concern the server and not its data, such as INFO, CONFIG and REPLICAOF.
-[[nodiscard]] bool is_withheld(const command_facts& command, read_wish wish, way_to_replica way) noexcept;
+[[nodiscard]] bool is_withheld(const command_facts& command, std::string_view request, read_wish wish,
+                               way_to_replica way) noexcept;
 
 /// Whether a command that a replica has answered can count as not run.
 [[nodiscard]] bool leaves_no_trace(const command_facts& command) noexcept;

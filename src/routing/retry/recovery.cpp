@@ -42,7 +42,8 @@ void seek_successor(redirect& said, const error_reply& reply, const router& rout
                             read_program_error(reply.text, slot_count, true).kind == rejection::read_only;
     if (!by_replica || !reply.is_from_user) return;
     said.of_script = reply.command.how == handling::once_script || runs_program(reply.command) ||
-                     (reply.is_withheld && reply.command.how == handling::transaction);
+                     (reply.is_withheld &&
+                      (reply.command.how == handling::transaction || reply.command.info->id == command_id::multi));
     if (reply.by != routes.primary(0)) return;
     said.by_replica = true;
     if (redirects && policy.max_redirects == 0) {  // The call fails, but the URL may lead to a successor.

@@ -354,6 +354,7 @@ SCENARIO_FOR(single_server, delivers_no_reply_of_the_first_script_after_its_demo
         own.execute(raw("MULTI"));
         own.execute(reads);
         EXPECT_EQ(ending_of(own.try_execute(raw("EXEC"))), "connection_lost, may have run");
+        EXPECT_EQ(ending_of(own.try_execute(reads)), "server_error, not run");
         return;
     }
     const auto run = [&] {
@@ -362,6 +363,30 @@ SCENARIO_FOR(single_server, delivers_no_reply_of_the_first_script_after_its_demo
     EXPECT_EQ(run(), "connection_lost, may have run");
     EXPECT_EQ(run(), "ok");
     EXPECT_EQ(successor.count_of("EVAL"), 1);
+}
+
+SCENARIO(single_server, that_was_promoted_commits_a_transaction_on_a_connection_from_before) {
+    config at_replica = settings("max_redirects=0");
+    lead_url_to(successor);
+    client c{at_replica};
+    c.new_session().execute(raw("PING"));
+    fail_over();
+    session own = c.new_session();
+    own.execute(raw("MULTI"));
+    own.execute(raw("INCR", "n"));
+    EXPECT_EQ(ending_of(own.try_execute(raw("EXEC"))), "ok");
+    EXPECT_EQ(successor.value_of("n"), "1");
+}
+
+SCENARIO(single_server, that_is_a_replica_redirects_the_transaction_of_a_user_who_may_not_read) {
+    former.node().forbidden = successor.node().forbidden = {"EXISTS"};
+    config at_replica = settings();
+    lead_url_to(successor);
+    client c{at_replica};
+    transaction counts;
+    counts.add(incr("n"));
+    EXPECT_EQ(ending_of(c.try_execute(counts)), "ok");
+    EXPECT_EQ(former.value_of("n"), "1");
 }
 
 SCENARIO(single_server, that_was_demoted_long_ago_passes_a_repeatable_script_on) {

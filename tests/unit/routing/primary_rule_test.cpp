@@ -11,11 +11,11 @@ constexpr way_to_replica without_redirect{};
 constexpr way_to_replica accepted{.is_accepted = true};
 
 bool withholds(const command<value>& c, way_to_replica way, read_wish wish = read_wish::none) {
-    return is_withheld(c.encoded().facts(), wish, way);
+    return is_withheld(c.encoded().facts(), c.encoded().bytes(), wish, way);
 }
 
 TEST(primary_rule, leaves_reads_to_a_server_that_redirects_them) {
-    for (const auto& c : {raw("GET", "k"), raw("DBSIZE"), raw("SCAN", 0), raw("EVAL_RO", "", 0), raw("MULTI"),
+    for (const auto& c : {raw("GET", "k"), raw("DBSIZE"), raw("SCAN", 0), raw("EVAL_RO", "", 0),
                           raw("XREAD", "BLOCK", 0, "STREAMS", "k", "$"), raw("MODULE.GET", "k")}) {
         EXPECT_TRUE(withholds(c, without_redirect)) << c.encoded().name();
         EXPECT_FALSE(withholds(c, with_redirect)) << c.encoded().name();
@@ -23,7 +23,7 @@ TEST(primary_rule, leaves_reads_to_a_server_that_redirects_them) {
 }
 
 TEST(primary_rule, withholds_scripts_from_any_replica) {
-    for (const auto& c : {raw("EVAL", "", 1, "k"), raw("EVALSHA", "a", 0), raw("FCALL", "f", 1, "k")}) {
+    for (const auto& c : {raw("EVAL", "", 1, "k"), raw("EVALSHA", "a", 0), raw("FCALL", "f", 1, "k"), raw("MULTI")}) {
         EXPECT_TRUE(withholds(c, with_redirect)) << c.encoded().name();
         EXPECT_FALSE(leaves_no_trace(c.encoded().facts())) << c.encoded().name();
     }

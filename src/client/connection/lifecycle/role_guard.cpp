@@ -60,9 +60,8 @@ void role_guard::ask_if_due() {
 }
 
 void role_guard::look_at(const request& r) {
-    // No question can follow MULTI.
-    const bool begins_transaction = r.is_from_user() && !r.order.after_multi && r.facts().info->id == command_id::multi;
-    if (!is_replica_ && (begins_transaction || withholds(r))) ask_if_due();
+    // To look into each transaction would cost more than the question.
+    if (!is_replica_ && (r.facts().how == handling::transaction || withholds(r))) ask_if_due();
 }
 
 void role_guard::doubt() noexcept {
@@ -89,7 +88,7 @@ bool role_guard::needs_primary(const request& r) const noexcept {
     const bool names_replica = r.route.pinned != routing::no_node && context_.router().is_replica(owner_.node());
     if (names_replica && (r.route.session == nullptr || owner_.greeting().at_replica())) return false;
     return routing::is_withheld(
-        r.facts(), read_wish_of(r),
+        r.facts(), r.bytes(), read_wish_of(r),
         {.redirects_reads = redirects_reads_, .is_accepted = routing::reads_at_named_server(context_.settings())});
 }
 

@@ -74,14 +74,16 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
 void session_binding::failed(const request& r, const error& why) noexcept {
     busy_ = false;
     if (why.executed() != executed::no && !only_watches(*r.facts().info)) harmless_ = harmless_ && r.facts().repeatable;
-    const bool had_reply = why == errc::server_error || why == errc::transaction_conflict || r.waited.has_run ||
-                           (why == errc::unexpected_reply && why.executed() == executed::yes);
+    const bool is_discarded = why == errc::connection_lost && r.facts().info->id == command_id::exec;  // at a replica
+    const bool had_reply = is_discarded || why == errc::server_error || why == errc::transaction_conflict ||
+                           r.waited.has_run || (why == errc::unexpected_reply && why.executed() == executed::yes);
     if (had_reply && lease_.on && lease_.on->ready()) {
         state_ = state::bound;
         // Of the commands that end MULTI, only EXEC does so with an error, too.
         in_multi_ = in_multi_ && r.facts().info->id != command_id::exec;
         has_queued_write_ = has_queued_write_ && in_multi_;
-        if (r.facts().how == handling::transaction) lease_.watching = false;
+        // One that was withheld from a replica has not ended the WATCH.
+        if (r.facts().how == handling::transaction && !lease_.on->role().is_replica()) lease_.watching = false;
         return;
     }
     if (state_ == state::bound && !lease_.on->ready()) state_ = state::broken;

@@ -334,8 +334,8 @@ bool write_fences::holds(const fence& f, const request& r, std::span<const routi
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // It would wait for ever if writes for its slot keep failing.
-    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !r.order.may_arrive);
+    // It would wait for ever if writes for its slot keep failing. After a failure, the write may be its own.
+    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !r.route.last_error);
     return f.writes.precede(slots, on ? on->oldest() : f.oldest, passes_later_ones ? r.number() : UINT64_MAX);
 }
 
