@@ -55,6 +55,14 @@ description describe(promise_problem what) {
                     "the same settings into the configuration files: a server that first gets appendonly yes at its "
                     "start ignores its snapshot. Each write then waits for the disk. Or make sure that a failed "
                     "primary starts only after it has been replaced, and give doctor the option --late-restart."};
+        case writes_dropped_at_start:
+            return {
+                .name = "writes_dropped_at_start",
+                .title = "A server would drop writes when it loads its append-only file",
+                .advice =
+                    "This version loads transactions, scripts and exactly-once writes with the rights of the user "
+                    "default, and its replicas then copy the loss. Upgrade the server. Or turn that user off and give "
+                    "it all rights, also in the ACL file or configuration file: user default off ~* &* +@all"};
         case keys_evictable:
             return {
                 .name = "keys_evictable",

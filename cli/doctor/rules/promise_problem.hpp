@@ -17,6 +17,7 @@ enum class promise_problem : std::uint8_t {
     replica_unsynced,
     slot_moving,
     not_persistent,
+    writes_dropped_at_start,
     keys_evictable,
     no_failover,
     more_replicas_required,

@@ -1,5 +1,8 @@
 // Whether a server, as a primary, keeps confirmed writes and their records, and accepts them.
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <ranges>
 
 #include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/output/text.hpp"
@@ -47,6 +50,48 @@ void judge_first_file(const shard_case& at, const examined_node& node) {
     }
 }
 
+// Of Redis, 8.8 is the first version that was tried and found right.
+bool replays_without_rights(const fields& info) {
+    using version = std::array<int, 3>;
+    const bool is_valkey = info.has("valkey_version");
+    const std::string text = info.text(is_valkey ? "valkey_version" : "redis_version");
+    version own{};
+    for (auto [number, digits] : std::views::zip(own, std::views::split(text, '.')))
+        std::from_chars(digits.data(), digits.data() + digits.size(), number);  // it stays 0 if that is no number
+    if (!is_valkey) return own >= version{8, 8, 0};
+    constexpr auto first_mended = std::to_array<version>({{7, 2, 15}, {8, 0, 11}, {8, 1, 10}, {9, 0, 6}, {9, 1, 2}});
+    const auto covers = [&own](const version& first) {
+        return own[0] == first[0] && own[1] == first[1] && own >= first;
+    };
+    return own >= first_mended.back() || std::ranges::any_of(first_mended, covers);
+}
+
+// Operators often take these commands from a user, and no append-only file has them.
+bool allows_all_writes(const std::set<std::string>& rules) {
+    constexpr auto unwritten =
+        std::to_array<std::string_view>({"-@admin", "-acl", "-bgrewriteaof", "-bgsave", "-client", "-cluster",
+                                         "-config", "-debug", "-failover", "-keys", "-module", "-monitor", "-psync",
+                                         "-replconf", "-replicaof", "-save", "-shutdown", "-slaveof", "-sync"});
+    const auto may_deny_write = [&unwritten](std::string_view rule) {
+        return rule.starts_with('-') && !std::ranges::contains(unwritten, rule.substr(0, rule.find('|')));
+    };
+    return rules.contains("+@all") && rules.contains("~*") && std::ranges::none_of(rules, may_deny_write);
+}
+
+// The file has the writes of a script as a transaction. Older servers replay those with the rights of the user
+// "default", even if it is off, and drop what it may not run.
+void judge_replay(const shard_case& at, const examined_node& node) {
+    if (replays_without_rights(node.info)) return;
+    if (const auto refusal = node.unanswered.find("users"); refusal != node.unanswered.end())
+        return at.not_checked("the user default", node.name(), refusal->second, at.outlook.loss);
+    const auto user = node.users.find("default");
+    if (user == node.users.end() || allows_all_writes(user->second)) return;
+    constexpr auto what = promise_problem::writes_dropped_at_start;
+    at.add(what, node.name(), "has a user default that may not run all writes on all keys");
+    if (user->second.contains("off")) at.add_step(what, node, {"ACL", "SETUSER", "default", "~*", "+@all"});
+    at.outlook.loss.raise(possible::yes, "a primary that restarts drops those of scripts and transactions");
+}
+
 // With everysec, even the death of the process loses writes: it keeps them in memory while an fsync is running.
 void judge_persistence(const shard_case& at, const examined_node& node) {
     constexpr auto what = promise_problem::not_persistent;
@@ -67,6 +112,7 @@ void judge_persistence(const shard_case& at, const examined_node& node) {
     if (constexpr const char* setting = "no-appendfsync-on-rewrite"; node.settings.has(setting))
         mend(setting, node.settings.text(setting), "no");
     judge_first_file(at, node);
+    judge_replay(at, node);
 }
 
 void judge_eviction(const shard_case& at, const examined_node& node) {

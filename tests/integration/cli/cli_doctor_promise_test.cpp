@@ -2,9 +2,11 @@
 // gone. Each run of doctor takes a second, so conditions that do not affect each other are broken together.
 #include <gtest/gtest.h>
 
+#include <fstream>
 #include <optional>
 #include <regex>
 #include <string>
+#include <utility>
 
 #include "integration/cli/advice_trial.hpp"
 #include "integration/cli/repointed_replica.hpp"
@@ -118,6 +120,28 @@ TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {
     run_steps(got);
     await_promise(plain + "?repeat=exactly_once&" + advised_option(got, "cannot_confirm"), loses_nothing);
     await_promise(plain + store, loses_nothing);
+}
+
+// Whether the server has the fault depends on its version, so the restart decides what doctor must have said.
+TEST(cli_doctor_promise, warns_if_a_restart_drops_the_writes_that_the_default_user_may_not_make) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    const auto warns_and_loses = [](const char* default_user) {
+        const temp_dir folder;
+        const std::string users = folder.path() + "/users";
+        std::ofstream{users} << "user app on >secret ~* &* +@all\nuser default " << default_user << '\n';
+        valkey_server primary{{.extra = durable({"--aclfile", users})}};
+        primary.wait();
+        const valkey_server replica{{.extra = following(primary, {"--masteruser", "app", "--masterauth", "secret"})}};
+        const std::string url = url_at(primary, "app:secret@") + store + "&command_timeout=60s";
+        valkeyxx::client writer{url};
+        writer.execute(commands::incr("count"));
+        const bool warns = read_promise(url).summary.contains("writes_dropped_at_start");
+        primary.restart();
+        return std::pair{warns, writer.execute(commands::get("count")) != "1"};
+    };
+    const auto [warns, loses] = warns_and_loses("on nopass +ping");
+    EXPECT_TRUE(warns || !loses);
+    EXPECT_EQ(warns_and_loses("on nopass ~* +@all -debug"), std::pair(false, false));
 }
 
 TEST(cli_doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {

@@ -2,6 +2,8 @@
 #include "scenarios/support/scenario.hpp"
 #include "servers/scripts.hpp"
 
+#include <valkeyxx/script.hpp>
+
 namespace valkeyxx::scenarios::single_server_test {
 namespace {
 

@@ -214,6 +214,30 @@ TEST(doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_appe
     EXPECT_EQ(loss("", "no-appendfsync-on-rewrite=no"), possible::no);
 }
 
+TEST(doctor_promise, older_servers_need_all_rights_for_the_default_user_to_load_their_file) {
+    const auto loss = [](const std::string& version, const std::set<std::string>& rules) {
+        auto exam = service_of({100, 100}, version + "\n");
+        exam.nodes[0].users["default"] = rules;
+        if (rules.empty()) exam.nodes[0].unanswered["users"] = "NOPERM";
+        return judged(exam).shards.at(0).loss.answer;
+    };
+    for (const char* old :
+         {"valkey_version:8.0.1", "valkey_version:8.0.10", "valkey_version:8.1.9", "valkey_version:9.1.1",
+          "valkey_version:9.0.5", "redis_version:7.2.15", "redis_version:8.1.10", "valkey_version:x.."}) {
+        EXPECT_EQ(loss(old, {"off", "-@all"}), possible::yes) << old;
+        EXPECT_EQ(loss(old, {"on", "~app:*", "+@all"}), possible::yes) << old;
+        EXPECT_EQ(loss(old, {}), possible::unknown) << old;
+        EXPECT_EQ(loss(old, {"on", "~*", "+@all", "-@dangerous"}), possible::yes) << old;  // such as RESTORE
+        EXPECT_EQ(loss(old, {"off", "~*", "+@all"}), possible::no) << old;
+        EXPECT_EQ(loss(old, {"on", "~*", "+@all", "-debug", "-config|set"}), possible::no) << old;
+    }
+    for (const char* mended : {"valkey_version:8.0.11", "valkey_version:8.1.10", "valkey_version:9.0.6",
+                               "valkey_version:9.1.2", "valkey_version:10.0.0", "redis_version:8.8.0"}) {
+        EXPECT_EQ(loss(mended, {"off", "-@all"}), possible::no) << mended;
+        EXPECT_EQ(loss(mended, {}), possible::no) << mended;
+    }
+}
+
 TEST(doctor_promise, sentinels_without_rights_replace_no_primary) {
     auto exam = service_of({100, 100});
     exam.nodes[1].refused_to_sentinels = {{.name = "slaveof", .user = "sentinel"}};
