@@ -83,5 +83,25 @@ SCENARIO(refused_writes, with_and_without_records_let_reads_of_other_keys_pass) 
     EXPECT_EQ(without.get().value(), 3);
 }
 
+struct a_loading_server {};
+
+SCENARIO_FOR(a_loading_server, counts_as_back_after_a_call_with_keys_of_several_slots, bool is_transaction, false,
+             true) {
+    deployment servers{one_server};
+    async_client c{servers.settings("when_down=fail")};
+    call(c, get("a")).value();
+    servers.primary().node().loading_until = simulation::scheduler::now() + 100ms;
+    EXPECT_FALSE(call(c, get("a")).has_value());
+    pass(150ms);
+    transaction both;
+    both.add(get("a"));
+    both.add(get("b"));
+    EXPECT_EQ(is_transaction ? ending_of(call(c, both)) : ending_of(call(c, raw("MGET", "a", "b"))), "ok");
+    const auto first = start(c, get("a"));
+    const auto second = start(c, get("b"));
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(second.get()), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::refusal_test

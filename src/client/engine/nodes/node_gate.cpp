@@ -7,6 +7,7 @@
 #include "base/refused_login.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/nodes/successor_rule.hpp"
+#include "routing/retry/order_key.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -25,7 +26,9 @@ constexpr std::size_t checks_per_probe = 256;
 
 routing::command_traits node_gate::traits_of(const request& r) const noexcept {
     const routing::retry_policy policy = engine_.policy_for(r);
-    return {.has_keys = r.facts().route == key_route::slot,
+    const key_route route = r.facts().route;
+    return {.has_keys = route == key_route::slot || route == key_route::cross_slot ||
+                        routing::is_transaction_across_slots(r.facts()),
             .writes = r.facts().info->has(command_flags::write),
             .only_reads = r.facts().info->has(command_flags::readonly) && !r.route.attempt.was_refused_by_replica(),
             .was_refused = r.route.attempt.was_refused(),
