@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "cli/doctor/rules/promise_rules.hpp"
+#include "cli/doctor/rules/writer_rights.hpp"
 #include "cli/output/text.hpp"
 
 namespace valkeyxx::cli::doctor {
@@ -67,16 +68,9 @@ bool replays_without_rights(const fields& info) {
 }
 
 // Operators often take these commands from a user, and no append-only file has them.
-bool allows_all_writes(const std::set<std::string>& rules) {
-    constexpr auto unwritten =
-        std::to_array<std::string_view>({"-@admin", "-acl", "-bgrewriteaof", "-bgsave", "-client", "-cluster",
-                                         "-config", "-debug", "-failover", "-keys", "-module", "-monitor", "-psync",
-                                         "-replconf", "-replicaof", "-save", "-shutdown", "-slaveof", "-sync"});
-    const auto may_deny_write = [&unwritten](std::string_view rule) {
-        return rule.starts_with('-') && !std::ranges::contains(unwritten, rule.substr(0, rule.find('|')));
-    };
-    return rules.contains("+@all") && rules.contains("~*") && std::ranges::none_of(rules, may_deny_write);
-}
+constexpr auto never_replayed = std::to_array<std::string_view>(
+    {"-@admin", "-acl", "-bgrewriteaof", "-bgsave", "-client", "-cluster", "-config", "-debug", "-failover", "-keys",
+     "-module", "-monitor", "-psync", "-replconf", "-replicaof", "-save", "-shutdown", "-slaveof", "-sync"});
 
 // The file has the writes of a script as a transaction. Older servers replay those with the rights of the user
 // "default", even if it is off, and drop what it may not run.
@@ -85,7 +79,7 @@ void judge_replay(const shard_case& at, const examined_node& node) {
     if (const auto refusal = node.unanswered.find("users"); refusal != node.unanswered.end())
         return at.not_checked("the user default", node.name(), refusal->second, at.outlook.loss);
     const auto user = node.users.find("default");
-    if (user == node.users.end() || allows_all_writes(user->second)) return;
+    if (user == node.users.end() || allows_everything(user->second, never_replayed)) return;
     constexpr auto what = promise_problem::writes_dropped_at_start;
     at.add(what, node.name(), "has a user default that may not run all writes on all keys");
     if (user->second.contains("off")) at.add_step(what, node, {"ACL", "SETUSER", "default", "~*", "+@all"});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "cli/doctor/rules/examination.hpp"
@@ -15,6 +16,7 @@ std::vector<question> rights_questions(const promise& made);
 writer_rights read_rights(const promise& made, std::span<const result<value>> replies, const examined_node& node);
 
 /// The order of a user's ACL rules is not known here, so this is true only if it does not matter.
-bool allows_everything(const std::set<std::string>& rules);
+/// @param except  rules such as "-config" that do not count
+bool allows_everything(const std::set<std::string>& rules, std::span<const std::string_view> except = {});
 
 }  // namespace valkeyxx::cli::doctor
