@@ -1,59 +1,11 @@
-// A server without a cluster or sentinels that is a replica, or becomes one.
-#include "scenarios/support/scenario.hpp"
+// The client leaves a server without a cluster or sentinels for its successor.
+#include "scenarios/support/single_server.hpp"
 #include "servers/scripts.hpp"
 
 #include <valkeyxx/script.hpp>
 
 namespace valkeyxx::scenarios::single_server_test {
 namespace {
-
-// The name in the URL leads to the first server, until lead_url_to() changes that.
-struct single_server {
-    deployment servers{one_server_with_replica};
-    server& former = servers.primary();
-    server& successor = servers.replica();
-
-    [[nodiscard]] config settings(const std::string& options = {}) {
-        lead_url_to(former);
-        config c = servers.settings(options);
-        c.seeds.front().host = "store.sim";
-        return c;
-    }
-    void lead_url_to(const server& one) { servers.world().net.name("store.sim", {one.node().at.on_network()}); }
-    // The servers know each other by addresses that the client cannot reach.
-    void hide_addresses() { servers.world().settings.remapped = true; }
-    // As with Redis, which has no REDIRECT.
-    void forbid_redirects() { servers.world().settings.forbidden = {"CLIENT|CAPA"}; }
-    void fail_over() {
-        successor.take_over();
-        pass(500ms);
-    }
-};
-
-bool names_the_option(const error& why) {
-    return why.text().contains("read_from=prefer_replica");
-}
-
-SCENARIO_FOR(single_server, that_is_a_replica_sends_a_first_pipeline_apart_on, bool writes, false, true) {
-    fail_over();
-    client c{settings()};
-    pipeline all;
-    all.add(get("a").apart());
-    if (writes) all.add(incr("b").apart());
-    EXPECT_FALSE(c.execute(all).failed(0));
-    EXPECT_EQ(successor.count_of("GET"), 1);
-}
-
-SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_of_the_first_pipeline) {
-    fail_over();
-    former.stall_replication();
-    client c{settings()};
-    pipeline all;
-    all.add(get("a"));
-    all.add(set("b", "1"));
-    EXPECT_FALSE(c.execute(all).failed(1));
-    EXPECT_EQ(c.execute(get("b")), "1");
-}
 
 SCENARIO_FOR(single_server, that_is_a_replica_with_an_unusable_primary_is_left_when_the_url_changes, client_kind kind,
              synchronous, asynchronous) {
@@ -156,19 +108,6 @@ SCENARIO(single_server, confirms_a_write_on_a_connection_that_is_about_to_be_rep
     EXPECT_EQ(ending_of(worker.get()), "ok");
 }
 
-// The write waits for the reply to the read, whose REDIRECT names the primary. So the replica never refuses the write.
-SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_that_it_has_not_seen) {
-    fail_over();
-    async_client c{settings()};
-    call(c, raw("PING")).value();
-    const auto read = start(c, get("k"));
-    EXPECT_EQ(ending_of(call(c, set("k", "1").confirmed_by(1))), "ok");
-    EXPECT_EQ(ending_of(read.get()), "ok");
-    former.forget_commands();
-    EXPECT_EQ(call(c, get("k")).value(), "1");
-    EXPECT_EQ(former.count_of("GET"), 0);
-}
-
 // The write is paused at the former primary, whose REDIRECT names an address that the client cannot reach.
 SCENARIO(single_server, is_not_left_for_a_late_redirect_of_the_former_one) {
     hide_addresses();
@@ -247,225 +186,6 @@ SCENARIO(single_server, keeps_a_paused_write_when_a_blocking_command_times_out) 
     const auto paused = start(c, incr("k"));
     EXPECT_FALSE(call(c, raw("BLPOP", "jobs", 0).within(1500ms)).has_value());
     EXPECT_EQ(ending_of(paused.get()), "ok");
-}
-
-SCENARIO_FOR(single_server, answers_no_read_while_its_successor_cannot_be_reached, client_kind kind, synchronous,
-             asynchronous) {
-    hide_addresses();
-    either_client c{kind, settings()};
-    call(c, set("k", "1")).value();
-    fail_over();
-    for (const auto limit : {50ms, 3000ms, 50ms}) {
-        const auto read = call(c, get("k").within(limit));
-        ASSERT_EQ(ending_of(read), "timed_out, not run");
-        EXPECT_TRUE(names_the_option(read.error())) << read.error().message();
-    }
-    const auto refused = call(c, set("k", "2").within(2s));
-    EXPECT_NE(refused.error().message().find("its primary"), std::string::npos) << refused.error().message();
-    lead_url_to(successor);
-    EXPECT_EQ(call(c, get("k")).value(), "1");
-    EXPECT_EQ(successor.count_of("GET"), 1);
-}
-
-SCENARIO_FOR(single_server, gets_one_waiting_read_at_a_time_while_it_has_no_successor, bool redirects, true, false) {
-    constexpr int count = 200;
-    hide_addresses();
-    if (!redirects) forbid_redirects();
-    fail_over();
-    async_client c{settings("command_timeout=30s")};
-    std::vector<pending<result<std::optional<std::string>>>> reads;
-    reads.reserve(count);
-    for (int i = 0; i < count; ++i) reads.push_back(start(c, get("k" + std::to_string(i))));
-    pass(5s);
-    former.forget_commands();
-    pass(5s);
-    EXPECT_LT(former.count_of("GET") + former.count_of("HELLO"), count);
-    lead_url_to(successor);
-    for (const auto& each : reads) ASSERT_EQ(ending_of(each.get()), "ok");
-    EXPECT_EQ(successor.count_of("GET"), count);
-}
-
-SCENARIO_FOR(single_server, that_is_a_replica_without_redirects_gets_no_read, const std::string& options, "",
-             "protocol=2", "cache=yes", "retry_on=nothing", "when_down=fail") {
-    forbid_redirects();
-    fail_over();
-    client c{settings(options)};
-    for (const auto& read : {get("k"), get("k").apart(), get("k").cached(1min)}) {
-        const auto refused = c.try_execute(read);
-        ASSERT_FALSE(refused.has_value());
-        EXPECT_EQ(refused.error().executed(), executed::no);
-        EXPECT_TRUE(names_the_option(refused.error())) << refused.error().message();
-    }
-    pipeline all;
-    all.add(get("k"));
-    EXPECT_TRUE(c.execute(all).failed(0));
-    transaction together;
-    together.add(get("k"));
-    EXPECT_FALSE(c.try_execute(together).has_value());
-    EXPECT_FALSE(c.new_session().try_execute(get("k")).has_value());
-    EXPECT_EQ(ending_of(c.try_execute(raw("PING"))), "ok");
-    EXPECT_EQ(former.count_of("GET") + successor.connections.accepted(), 0);
-    EXPECT_EQ(ending_of(c.try_execute(get("k").read(read_from::prefer_replica))), "ok");
-
-    former.take_over();
-    pass(500ms);
-    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
-}
-
-SCENARIO_FOR(single_server, without_redirects_answers_no_read_five_seconds_after_its_demotion, bool is_busy, false,
-             true) {
-    forbid_redirects();
-    client c{settings()};
-    c.execute(get("k"));
-    fail_over();
-    for (const auto end = now() + 4400ms; is_busy && now() < end;) c.execute(get("k"));
-    pass(is_busy ? 200ms : 5000ms);
-    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "timed_out, not run");
-    lead_url_to(successor);
-    EXPECT_EQ(ending_of(c.try_execute(get("k"))), "ok");
-    EXPECT_EQ(successor.count_of("GET"), 1);
-}
-
-// A long reply takes another way through the connection.
-SCENARIO_FOR(single_server, delivers_no_reply_of_a_script_five_seconds_after_its_demotion, int bytes, 1, 1'000'000) {
-    const script reads{simulation::scripts::reading_text};
-    client c{settings()};
-    c.execute(set("k", std::string(static_cast<std::size_t>(bytes), 'a')));
-    c.execute(reads.call({"k"}));
-    pass(100ms);
-    hide_addresses();
-    fail_over();
-    pass(1min);
-    EXPECT_EQ(ending_of(c.try_execute(reads.call({"k"}))), "connection_lost, may have run");
-    lead_url_to(successor);
-    EXPECT_EQ(ending_of(c.try_execute(reads.call({"k"}))), "ok");
-}
-
-SCENARIO_FOR(single_server, delivers_no_reply_of_the_first_script_after_its_demotion, std::string_view way, "alone",
-             "in a transaction", "after MULTI") {
-    const auto reads = raw("EVAL", simulation::scripts::reading_text, 1, "k");
-    transaction together;
-    together.add(reads);
-    client c{settings()};
-    session own = c.new_session();
-    own.execute(get("k"));
-    c.execute(get("k"));
-    fail_over();
-    pass(10s);
-    if (way == "after MULTI") {
-        own.execute(raw("MULTI"));
-        own.execute(reads);
-        EXPECT_EQ(ending_of(own.try_execute(raw("EXEC"))), "connection_lost, may have run");
-        EXPECT_EQ(ending_of(own.try_execute(reads)), "server_error, not run");
-        return;
-    }
-    const auto run = [&] {
-        return way == "alone" ? ending_of(c.try_execute(reads)) : ending_of(c.try_execute(together));
-    };
-    EXPECT_EQ(run(), "connection_lost, may have run");
-    EXPECT_EQ(run(), "ok");
-    EXPECT_EQ(successor.count_of("EVAL"), 1);
-}
-
-SCENARIO(single_server, that_was_promoted_commits_a_transaction_on_a_connection_from_before) {
-    config at_replica = settings("max_redirects=0");
-    lead_url_to(successor);
-    client c{at_replica};
-    c.new_session().execute(raw("PING"));
-    fail_over();
-    session own = c.new_session();
-    own.execute(raw("MULTI"));
-    own.execute(raw("INCR", "n"));
-    EXPECT_EQ(ending_of(own.try_execute(raw("EXEC"))), "ok");
-    EXPECT_EQ(successor.value_of("n"), "1");
-}
-
-SCENARIO(single_server, that_is_a_replica_redirects_the_transaction_of_a_user_who_may_not_read) {
-    former.node().forbidden = successor.node().forbidden = {"EXISTS"};
-    config at_replica = settings();
-    lead_url_to(successor);
-    client c{at_replica};
-    transaction counts;
-    counts.add(incr("n"));
-    EXPECT_EQ(ending_of(c.try_execute(counts)), "ok");
-    EXPECT_EQ(former.value_of("n"), "1");
-}
-
-SCENARIO(single_server, that_was_demoted_long_ago_passes_a_repeatable_script_on) {
-    const script reads{simulation::scripts::reading_text};
-    client c{settings()};
-    c.execute(reads.call({"k"}));
-    fail_over();
-    pass(1min);
-    successor.stall_replication();
-    former.stall_replication();
-    successor.run({"SET", "k", "new"});
-    EXPECT_EQ(c.execute(reads.call({"k"}).as<std::string>().repeatable()), "new");
-}
-
-SCENARIO(single_server, without_redirects_answers_no_read_after_it_has_refused_a_write) {
-    forbid_redirects();
-    client c{settings("retry_on=nothing&cache=yes")};
-    c.execute(get("c").cached(1min));
-    fail_over();
-    EXPECT_FALSE(c.try_execute(set("k", "1")).has_value());
-    EXPECT_FALSE(c.try_execute(get("k")).has_value());
-    EXPECT_FALSE(c.try_execute(get("c").cached(1min)).has_value());
-}
-
-SCENARIO(single_server, is_asked_for_its_role_every_five_seconds_while_it_is_used) {
-    client c{settings()};
-    for (int i = 0; i < 180; ++i, pass(100ms)) c.execute(get("k"));
-    pass(1min);
-    EXPECT_EQ(former.count_of("HELLO"), 1 + 3);
-}
-
-SCENARIO_FOR(single_server, that_is_a_replica_answers_with_prefer_replica, bool redirects, true, false) {
-    if (!redirects) forbid_redirects();
-    fail_over();
-    client c{settings("read_from=prefer_replica")};
-    for (int i = 0; i < 10; ++i, pass(1s)) c.execute(get("k"));
-    c.new_session().execute(get("k"));
-    EXPECT_EQ(former.count_of("GET"), 11);
-    EXPECT_EQ(successor.connections.accepted(), 0);
-    EXPECT_EQ(c.try_execute(get("k"), on_primary()).has_value(), redirects);
-    EXPECT_EQ(former.count_of("GET"), 11);
-    EXPECT_EQ(c.try_execute(set("k", "1")).has_value(), redirects);
-    pass(1s);
-    c.execute(get("k"));
-    EXPECT_EQ(former.count_of("GET"), 12);
-}
-
-// The shared connection reaches the successor without a search.
-SCENARIO(single_server, answers_no_read_of_a_pipeline_whose_write_has_reached_its_successor) {
-    hide_addresses();
-    async_client c{settings()};
-    call(c, set("k", "1")).value();
-    fail_over();
-    former.stall_replication();
-    pipeline all;
-    all.add(set("k", "2"));
-    const auto read = all.add(get("k"));
-    const auto results = start(c, all);
-    pass(20ms);
-    lead_url_to(successor);
-    former.connections.close_oldest();
-    EXPECT_EQ(results.get()[read].value(), "2");
-}
-
-SCENARIO(single_server, keeps_reads_behind_a_write_that_waits_for_its_successor) {
-    hide_addresses();
-    async_client c{settings()};
-    call(c, set("k", "1")).value();
-    fail_over();
-    const auto write = start(c, set("k", "2"));
-    const auto plain = start(c, get("k"));
-    const auto fresh = start(c, get("k").read(read_from::primary));
-    pass(100ms);
-    lead_url_to(successor);
-    EXPECT_EQ(ending_of(write.get()), "ok");
-    EXPECT_EQ(plain.get().value(), "2");
-    EXPECT_EQ(fresh.get().value(), "2");
 }
 
 SCENARIO(single_server, has_a_successor_that_takes_seconds_to_connect_to) {
@@ -647,18 +367,6 @@ SCENARIO_FOR(single_server, that_names_a_silent_primary_holds_up_one_message, cl
         held += sent.took() > 200ms ? 1 : 0;
     }
     EXPECT_EQ(held, 1);
-}
-
-SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_that_began_before_the_connection) {
-    fail_over();
-    former.stall_replication();
-    async_client c{settings("repeat=exactly_once&cache=yes")};
-    const auto before = start(c, get("n").cached(1min));
-    const auto counted = start(c, incr("n").confirmed_by(1));
-    before.get().value();
-    const auto after = start(c, get("n").cached(1min));
-    former.resume_replication();
-    EXPECT_EQ(after.get().value(), "1");
 }
 
 }  // namespace
