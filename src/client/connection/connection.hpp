@@ -179,7 +179,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
         mux_.add_in_room(&r, size, protocol::entry_kind::plain);
         limit_.enter(size);
-        if (!r.facts().info->has(command_flags::readonly)) last_plain_write_ = r.facts().info->id;
+        if (const auto& info = *r.facts().info; !info.has(command_flags::readonly))
+            has_published_ = info.id == command_id::spublish;
         mark();
         return true;
     }
@@ -193,7 +194,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
-        if (sink.only_publishes()) last_plain_write_ = command_id::spublish;
+        if (sink.only_publishes()) has_published_ = true;
         return added;
     }
     /// Has all plain requests tracked.
@@ -480,7 +481,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool is_common() const noexcept { return !reading_only_ && !exclusive_ && !is_listener_only(); }
     /// Tells the engine if the last plain write since the last call was SPUBLISH. It knows of tracked ones.
     void report_plain_write() {
-        if (std::exchange(last_plain_write_, command_id::raw) == command_id::spublish) [[unlikely]]
+        if (std::exchange(has_published_, false)) [[unlikely]]
             context_.node_listener().publishes(*this);
     }
     /// The attempt to connect has failed. True: an idle connection has given up its place, and another attempt has
@@ -646,7 +647,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool spent_ = false;
     bool is_superseded_ = false;
     bool distrusts_writes_ = false;
-    command_id last_plain_write_ = command_id::raw;
+    bool has_published_ = false;  // see report_plain_write()
     purpose purpose_ = purpose::calls;
     bool has_ignored_refusal_ = false;  // of the last attempt, since it was old
 

@@ -115,7 +115,7 @@ bool single_server_updater::means_replica() const noexcept {
 routing::successor single_server_updater::refused(connection& on, const routing::redirect& said, const request& r) {
     const bool redirects = said.kind == routing::rejection::redirect;
     const search::address named = redirects && said.target ? address_of(*said.target, on.node()) : search::no_address;
-    if (!redirects) script_key_ = said.of_script ? std::optional{first_key_of(r)} : std::nullopt;
+    if (!redirects) refused_key_ = said.hides_redirect ? std::optional{first_key_of(r)} : std::nullopt;
     on.role().doubt();
     if (connection* const shared = engine_.nodes().shared_connection(on.node())) shared->role().doubt();
     // The search does not reach it, and it may be the only connection at a wrong server.
@@ -123,7 +123,7 @@ routing::successor single_server_updater::refused(connection& on, const routing:
     const bool keeps_refusing = engine_.router().status(on.node()).has_refused_for_long(now);
     if (!redirects && on.exclusive() && (!keeps_refusing || topology::has_expired(on.ready_at(), now))) on.renew();
     // The question whether the server redirects needs the shared connection, which confirmed writes do not open.
-    if (script_key_ && !redirects && on.exclusive() && !is_over()) engine_.nodes().connection_to(primary()).open();
+    if (refused_key_ && !redirects && on.exclusive() && !is_over()) engine_.nodes().connection_to(primary()).open();
     const bool has_failed = search_.has_failed(named, now);
     has_waiting_calls_ = has_waiting_calls_ || !has_failed;
     doubt({.what = redirects ? sign::redirect : sign::read_only, .run_id = server_of(on), .named = named});
@@ -234,7 +234,7 @@ void single_server_updater::begin_search() {
     const routing::node_id node = primary();
     has_rested_ = was_interrupted_ = false;
     const connection* const shared = engine_.nodes().shared_connection(node);
-    const bool is_opened_for_it = script_key_ && shared != nullptr && shared->connecting();
+    const bool is_opened_for_it = refused_key_ && shared != nullptr && shared->connecting();
     ask(search_.begin({.primary = engine_.router().address_of(node),
                        .is_connected = engine_.open_connections(node) != 0,
                        .can_ask = engine_.nodes().connected(node, false) || is_opened_for_it,
@@ -256,9 +256,9 @@ void single_server_updater::ask(std::span<const search::address> all) {
         const bool is_present = at == search::present_server;
         const routing::node_id node = is_present ? primary() : engine_.router().spare_at(at, is_unused);
         // Servers answer a script without flags with READONLY, and only a command with REDIRECT.
-        const bool asks_by_read = is_present && script_key_ && !routing::reads_at_named_server(engine_.settings());
+        const bool asks_by_read = is_present && refused_key_ && !routing::reads_at_named_server(engine_.settings());
         auto what =
-            asks_by_read ? routing::query_for_redirect(*script_key_) : routing::query_of(routing::question::role);
+            asks_by_read ? routing::query_for_redirect(*refused_key_) : routing::query_of(routing::question::role);
         question& q = questions_.emplace_back();
         q.at = at;
         q.query.emplace(engine_, node, std::move(what),
@@ -301,7 +301,7 @@ void single_server_updater::answered(question& q, const result<reply_view>& answ
                (on == nullptr || on->protocol() != 3 || on->greeting().at_replica() ||
                 q.at == search::present_server)) {
         // A REDIRECT tells the same as ROLE.
-        return q.query->ask(routing::query_for_redirect(script_key_.value_or("")),
+        return q.query->ask(routing::query_for_redirect(refused_key_.value_or("")),
                             now + patience() + engine_.settings().connect_timeout);
     } else if (on != nullptr && (answer || routing::is_declined(outcome))) {
         said.role = on->greeting().at_replica() ? server_role::replica : server_role::primary;

@@ -86,10 +86,10 @@ class single_server_updater final : public topology_updater, private timed {
     staying_subscriptions staying_;
     std::list<question> questions_;
     io::time_point held_until_ = io::time_point::max();
-    std::optional<std::string> script_key_;  // if the last command that got READONLY was a script
-    std::string newest_run_id_;              // of the last connection to the primary's address
-    io::time_point next_silence_search_{};   // see primary_down()
-    std::string problem_;                    // why the last address that a server has named is of no use
+    std::optional<std::string> refused_key_;  // of the last READONLY, if that may hide a REDIRECT
+    std::string newest_run_id_;               // of the last connection to the primary's address
+    io::time_point next_silence_search_{};    // see primary_down()
+    std::string problem_;                     // why the last address that a server has named is of no use
     bool owes_silence_search_ = false;
     bool is_at_named_replica_ = false;  // the URL has led to a replica from the start
     bool named_replica_redirects_ = false;

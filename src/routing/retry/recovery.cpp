@@ -41,9 +41,9 @@ void seek_successor(redirect& said, const error_reply& reply, const router& rout
     const bool by_replica = redirects || reply.is_withheld || said.kind == rejection::master_down ||
                             read_program_error(reply.text, slot_count, true).kind == rejection::read_only;
     if (!by_replica || !reply.is_from_user) return;
-    said.of_script = reply.command.how == handling::once_script || runs_program(reply.command) ||
-                     (reply.is_withheld &&
-                      (reply.command.how == handling::transaction || reply.command.info->id == command_id::multi));
+    said.hides_redirect = reply.command.how == handling::once_script || runs_program(reply.command) ||
+                          (reply.is_withheld &&
+                           (reply.command.how == handling::transaction || reply.command.info->id == command_id::multi));
     if (reply.by != routes.primary(0)) return;
     said.by_replica = true;
     if (redirects && policy.max_redirects == 0) {  // The call fails, but the URL may lead to a successor.
@@ -163,7 +163,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
     if (so_far_.from_now) return r.by_cluster() ? refuse_redirect(r, routes) : finish(verdict::refused, true);
     if (subject_.pinned != no_node && r.kind == rejection::redirect) return refuse_replica(routes);
     const bool has_retry = tries_again(policy, retry_needs(r.kind)) && so_far_.retries < policy.max_retries;
-    if (r.kind == rejection::read_only && r.of_script && r.next != successor::missing && !has_retry &&
+    if (r.kind == rejection::read_only && r.hides_redirect && r.next != successor::missing && !has_retry &&
         policy.max_redirects != 0 && subject_.pinned == no_node) {
         so_far_.needs_successor = r.next == successor::sought;
         so_far_.refused = so_far_.straight = false;

@@ -44,8 +44,8 @@ struct redirect {
     std::optional<endpoint>
         target;  ///< moved, ask, redirect; an empty host means the node that replied; nullopt: unusable
 
-    bool by_replica = false;  ///< a single server has refused it as a replica does
-    bool of_script = false;   ///< read_only: a single server would have answered another command with REDIRECT
+    bool by_replica = false;      ///< a single server has refused it as a replica does
+    bool hides_redirect = false;  ///< read_only: for a script or a transaction; another command may get REDIRECT
     successor next = successor::not_sought;
 
     /// Whether a node of a cluster has named the one that serves the slot, or has the key.

@@ -272,7 +272,7 @@ TEST_F(attempt_test, script_without_retries_is_sent_again_only_to_a_successor) {
     routes.adopt(shard_map{{{.primary = {"1", {"a", 1}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
     policy.one_server = policy.follow_redirect = true;
     policy.retries = retry_on::nothing;
-    const redirect said{.kind = rejection::read_only, .target = {}, .of_script = true, .next = successor::sought};
+    const redirect said{.kind = rejection::read_only, .target = {}, .hides_redirect = true, .next = successor::sought};
     for (const bool is_found : {false, true}) {
         attempt script{write};
         script.start(routes, policy);

@@ -20,7 +20,7 @@ void apart_calls::review() noexcept {
 
 void apart_calls::describe(const command_facts& command, routing::call_traits& call) const noexcept {
     call.add(command);
-    call.behind_given_up = call.behind_given_up || engine_.fences().precede(command);
+    if (!call.asked && !call.behind_given_up) call.behind_given_up = engine_.fences().precede(command);
 }
 
 lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {

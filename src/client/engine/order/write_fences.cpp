@@ -93,10 +93,12 @@ auto write_fences::add(connection& on, const request& write) -> fence& {
 void write_fences::place(fence& f, routing::node_id node, state now) noexcept {
     if (f.now == state::shared && now != state::shared) shared_.erase(f.number);
     count(f, false);
-    for (const routing::order_key slot : f.slots) {
-        auto entry = by_slot_.extract({f.node, slot, f.number});
-        if (entry) std::get<0>(entry.key()) = node;  // It is missing if there was no memory.
-        by_slot_.insert(std::move(entry));
+    if (node != f.node) {
+        for (const routing::order_key slot : f.slots) {
+            auto entry = by_slot_.extract({f.node, slot, f.number});
+            if (entry) std::get<0>(entry.key()) = node;  // It is missing if there was no memory.
+            by_slot_.insert(std::move(entry));
+        }
     }
     f.node = node;
     f.now = now;
