@@ -139,18 +139,10 @@ void compare_users(const std::vector<const examined_node*>& nodes, diagnosis& fo
     report_unusual(logins, finding_kind::users_differ, without_passwords, found);
 }
 
-// A server does not tell what its files contain, but counts the commands that change and save users. The counters have
-// no order, so one command that may have saved or undone the change is enough for doubt.
 void check_unsaved_users(const examined_node& node, diagnosis& found) {
-    const auto has_run = [&node](const std::string& command) {
-        const auto counts = fields::of_list(node.info.text("cmdstat_" + command));
-        return counts.number("calls") > counts.number("failed_calls");
-    };
     const auto is_open = [](const auto& user) { return user.first == "default" && user.second.contains("nopass"); };
-    if (!node.settings.has("aclfile") || std::ranges::all_of(node.users, is_open)) return;
+    if (!has_unsaved_users(node) || std::ranges::all_of(node.users, is_open)) return;
     const bool has_acl_file = !node.settings.text("aclfile").empty();
-    const bool was_saved = has_run(has_acl_file ? "acl|save" : "config|rewrite");
-    if (!has_run("acl|setuser") || was_saved || has_run("acl|load") || has_run("acl|deluser")) return;
     std::string fact = has_acl_file ? "but no ACL SAVE" : "but no CONFIG REWRITE";
     if (!has_acl_file && node.info.text("config_file").empty()) fact = "and has no file to save users in";
     found.add(finding_kind::users_unsaved, severity::warning, node.name(), "has run ACL SETUSER, " + fact);
@@ -161,6 +153,18 @@ std::string version_of(const fields& info) {
 }
 
 }  // namespace
+
+// A server does not tell what its files contain, but counts the commands that change and save users. The counters have
+// no order, so one command that may have saved or undone the change is enough for doubt.
+bool has_unsaved_users(const examined_node& node) {
+    const auto has_run = [&node](const std::string& command) {
+        const auto counts = fields::of_list(node.info.text("cmdstat_" + command));
+        return counts.number("calls") > counts.number("failed_calls");
+    };
+    if (!node.settings.has("aclfile")) return false;
+    const bool was_saved = has_run(node.settings.text("aclfile").empty() ? "config|rewrite" : "acl|save");
+    return has_run("acl|setuser") && !was_saved && !has_run("acl|load") && !has_run("acl|deluser");
+}
 
 void check_differences(const layout& plan, diagnosis& found) {
     comparisons settings;

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "cli/doctor/rules/promise_rules.hpp"
+#include "cli/doctor/rules/rules.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 #include "cli/output/text.hpp"
 
@@ -76,13 +77,29 @@ constexpr auto never_replayed = std::to_array<std::string_view>(
 // "default", even if it is off, and drop what it may not run.
 void judge_replay(const shard_case& at, const examined_node& node) {
     if (replays_without_rights(node.info)) return;
-    if (const auto refusal = node.unanswered.find("users"); refusal != node.unanswered.end())
-        return at.not_checked("the user default", node.name(), refusal->second, at.outlook.loss);
+    const auto not_checked = [&](const std::string& why) {
+        at.not_checked("the user default", node.name(), why, at.outlook.loss);
+    };
     const auto user = node.users.find("default");
-    if (user == node.users.end() || allows_everything(user->second, never_replayed)) return;
+    if (user == node.users.end()) {
+        const auto refusal = node.unanswered.find("users");
+        return not_checked(refusal == node.unanswered.end() ? "ACL LIST does not list it" : refusal->second);
+    }
+    const bool has_acl_file = !node.settings.text("aclfile").empty();
+    if (allows_everything(user->second, never_replayed)) {
+        if (has_unsaved_users(node) && (has_acl_file || !node.info.text("config_file").empty()))
+            not_checked("a restart takes the users from a file, and ACL SETUSER has changed them without saving");
+        return;
+    }
     constexpr auto what = promise_problem::writes_dropped_at_start;
     at.add(what, node.name(), "has a user default that may not run all writes on all keys");
-    if (user->second.contains("off")) at.add_step(what, node, {"ACL", "SETUSER", "default", "~*", "+@all"});
+    // A change that is not saved would only hide the problem.
+    if (user->second.contains("off") && has_acl_file) {
+        std::vector<std::string> allow{"ACL", "SETUSER", "default", "~*", "+@all"};
+        if (limits_databases(user->second)) allow.emplace_back("alldbs");
+        at.add_step(what, node, allow);
+        at.add_step(what, node, {"ACL", "SAVE"});
+    }
     at.outlook.loss.raise(possible::yes, "a primary that restarts drops those of scripts and transactions");
 }
 

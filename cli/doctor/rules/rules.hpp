@@ -25,6 +25,8 @@ void check_sentinels(const layout& plan, diagnosis& found);
 void check_placement(const layout& plan, diagnosis& found);
 /// Settings, users and versions.
 void check_differences(const layout& plan, diagnosis& found);
+/// Whether a restart would surely undo an ACL SETUSER.
+bool has_unsaved_users(const examined_node& node);
 void check_keys(const sample::key_sample& sample, diagnosis& found);
 
 }  // namespace valkeyxx::cli::doctor

@@ -33,11 +33,17 @@ std::string rule_for_records(const promise& made) {
 
 }  // namespace
 
+bool limits_databases(const std::set<std::string>& rules) {
+    return std::ranges::any_of(rules,
+                               [](std::string_view rule) { return rule == "resetdbs" || rule.starts_with("db="); });
+}
+
 bool allows_everything(const std::set<std::string>& rules, std::span<const std::string_view> except) {
     const auto denies = [except](std::string_view rule) {
         return rule.starts_with('-') && !std::ranges::contains(except, rule.substr(0, rule.find('|')));
     };
-    return rules.contains("+@all") && rules.contains("~*") && std::ranges::none_of(rules, denies);
+    return rules.contains("+@all") && rules.contains("~*") && !limits_databases(rules) &&
+           std::ranges::none_of(rules, denies);
 }
 
 std::vector<question> rights_questions(const promise& made) {

@@ -15,6 +15,7 @@ std::vector<question> rights_questions(const promise& made);
 /// @param node     its ACL LIST counts if it does not answer them
 writer_rights read_rights(const promise& made, std::span<const result<value>> replies, const examined_node& node);
 
+bool limits_databases(const std::set<std::string>& rules);
 /// The order of a user's ACL rules is not known here, so this is true only if it does not matter.
 /// @param except  rules such as "-config" that do not count
 bool allows_everything(const std::set<std::string>& rules, std::span<const std::string_view> except = {});

@@ -144,6 +144,27 @@ TEST(cli_doctor_promise, warns_if_a_restart_drops_the_writes_that_the_default_us
     EXPECT_EQ(warns_and_loses("on nopass ~* +@all -debug"), std::pair(false, false));
 }
 
+TEST(cli_doctor_promise, gives_steps_for_the_default_user_that_outlast_a_restart) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    const temp_dir folder;
+    const std::string users = folder.path() + "/users";
+    std::ofstream{users} << "user app on >secret ~* &* +@all\nuser default off\n";
+    valkey_server primary{{.extra = durable({"--aclfile", users})}};  // The writer waits for it; wait() cannot log in.
+    const valkey_server replica{
+        {.extra = following(primary, {"--aclfile", users, "--masteruser", "app", "--masterauth", "secret"})}};
+    const std::string url = url_at(primary, "app:secret@") + store + "&command_timeout=60s";
+    valkeyxx::client writer{url};
+    writer.execute(commands::incr("count"));
+    if (const auto got = read_promise(url); got.summary.contains("writes_dropped_at_start")) {
+        writer.execute(raw("ACL", "SETUSER", "default", "~*", "+@all"));
+        EXPECT_TRUE(mentions(read_promise(url).all.dump(), "ACL SETUSER has changed them without saving"));
+        run_steps(got);
+    }
+    await_promise(url, loses_nothing);
+    primary.start();
+    EXPECT_EQ(writer.execute(commands::get("count")), "1");
+}
+
 TEST(cli_doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {
     const replicated_server servers;
     const std::string url = url_at(servers.primary) + store;

@@ -23,7 +23,8 @@ examined_node server(const std::string& host, const std::string& info) {
     return {.address = {.host = host},
             .rights = {},
             .info = fields::of_info(info + "\n" + sound),
-            .settings = fields::of_list("appendfsync=always")};
+            .settings = fields::of_list("appendfsync=always"),
+            .users = {{"default", {"on", "nopass", "~*", "+@all"}}}};
 }
 
 std::string line_for(std::size_t number, const std::string& host) {
@@ -218,7 +219,7 @@ TEST(doctor_promise, older_servers_need_all_rights_for_the_default_user_to_load_
     const auto loss = [](const std::string& version, const std::set<std::string>& rules) {
         auto exam = service_of({100, 100}, version + "\n");
         exam.nodes[0].users["default"] = rules;
-        if (rules.empty()) exam.nodes[0].unanswered["users"] = "NOPERM";
+        if (rules.empty()) exam.nodes[0].users.clear();
         return judged(exam).shards.at(0).loss.answer;
     };
     for (const char* old :
@@ -226,6 +227,8 @@ TEST(doctor_promise, older_servers_need_all_rights_for_the_default_user_to_load_
           "valkey_version:9.0.5", "redis_version:7.2.15", "redis_version:8.1.10", "valkey_version:x.."}) {
         EXPECT_EQ(loss(old, {"off", "-@all"}), possible::yes) << old;
         EXPECT_EQ(loss(old, {"on", "~app:*", "+@all"}), possible::yes) << old;
+        EXPECT_EQ(loss(old, {"off", "~*", "resetdbs", "+@all"}), possible::yes) << old;
+        EXPECT_EQ(loss(old, {"off", "~*", "db=1", "+@all"}), possible::yes) << old;
         EXPECT_EQ(loss(old, {}), possible::unknown) << old;
         EXPECT_EQ(loss(old, {"on", "~*", "+@all", "-@dangerous"}), possible::yes) << old;  // such as RESTORE
         EXPECT_EQ(loss(old, {"off", "~*", "+@all"}), possible::no) << old;
