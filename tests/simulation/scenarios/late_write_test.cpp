@@ -175,6 +175,22 @@ SCENARIO(a_failed_pop, is_stopped_after_its_timeout) {
     expect_that_it_takes_no_later_job(c);
 }
 
+SCENARIO(a_failed_pop, that_was_repeated_ends_if_the_server_stops_closing_connections) {
+    async_client c{settings()};
+    auto own = c.new_session();
+    call(own, get("k")).value();
+    call(c, blpop("jobs", 10ms)).value();
+    node.connections.hold_packets();
+    const auto pop = start(c, blpop("jobs", 0s).repeatable());
+    pass_until("the second attempt", [this] { return node.connections.blocked() == 1; });
+    pass(2s);  // It begins another slice, and so has no last error.
+    node.node().forbidden = {"CLIENT|LIST"};
+    EXPECT_NE(ending_of(call(own, set("k", "old").within(100ms))), "ok");
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    ASSERT_EQ(ending_of(pop.get()), "connection_lost, may have run");
+    EXPECT_TRUE(pop.get().error().text().ends_with("may still reach the server")) << pop.get().error().message();
+}
+
 SCENARIO(a_failed_pop, costs_no_question_if_the_server_has_ended_its_block) {
     async_client c{settings()};
     const auto pop = start(c, blpop("jobs", 0s));

@@ -298,11 +298,12 @@ bool write_fences::refuses_repeat(request& r, routing::node_id node) noexcept {
     const auto at = nodes_.find(node);
     if (r.number() > std::max(unclosed_anywhere_, at != nodes_.end() ? at->second.unclosed : 0)) return false;
     try {
-        const error why{errc::connection_lost,
-                        "the connection was lost before the reply arrived; it is not repeated, since the first attempt "
-                        "may still reach the server; the last error was: " +
-                            r.route.last_error->text()};
-        engine_.fail(r, why, executed::unknown);
+        std::string why =
+            "the connection was lost before the reply arrived; it is not repeated, since the first attempt may still "
+            "reach the server";
+        // A blocking command has none after a slice without an element.
+        if (r.route.last_error) why += "; the last error was: " + r.route.last_error->text();
+        engine_.fail(r, error{errc::connection_lost, why}, executed::unknown);
     } catch (const std::bad_alloc&) {
         engine_.no_memory(r, executed::unknown);
     }
@@ -337,7 +338,8 @@ bool write_fences::holds(const fence& f, const request& r, std::span<const routi
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
     // It would wait for ever if writes for its slot keep failing. After a failure, the write may be its own.
-    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !r.route.last_error);
+    const bool has_failed = r.route.last_error || r.order.may_arrive;
+    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !has_failed);
     return f.writes.precede(slots, on ? on->oldest() : f.oldest, passes_later_ones ? r.number() : UINT64_MAX);
 }
 
