@@ -256,7 +256,7 @@ void single_server_updater::ask(std::span<const search::address> all) {
         const bool is_present = at == search::present_server;
         const routing::node_id node = is_present ? primary() : engine_.router().spare_at(at, is_unused);
         // Servers answer a script without flags with READONLY, and only a command with REDIRECT.
-        const bool asks_by_read = is_present && refused_key_ && !routing::reads_at_named_server(engine_.settings());
+        const bool asks_by_read = is_present && refused_key_ && !role_tells_redirect();
         auto what =
             asks_by_read ? routing::query_for_redirect(*refused_key_) : routing::query_of(routing::question::role);
         question& q = questions_.emplace_back();
@@ -265,6 +265,12 @@ void single_server_updater::ask(std::span<const search::address> all) {
                         [this, &q](const result<reply_view>& answer) { answered(q, answer); });
         q.query->ask(now + patience() + (is_present ? time_span{} : engine_.settings().connect_timeout));
     }
+}
+
+// A read would draw no REDIRECT: after READONLY the server answers it, and the user may lack the right to any other key
+// than that of the refused command.
+bool single_server_updater::role_tells_redirect() const noexcept {
+    return routing::reads_at_named_server(engine_.settings()) || (refused_key_ && refused_key_->empty());
 }
 
 // There was no memory for a question or its answer.
@@ -288,9 +294,7 @@ void single_server_updater::answered(question& q, const result<reply_view>& answ
     const bool is_redirect = !answer && answer.error().server_code() == "REDIRECT";
     if (const auto role = answer ? topology::read_role(*answer) : std::nullopt) {
         said.role = role->primary ? server_role::primary : server_role::replica;
-        // After READONLY, the server answers the question for a REDIRECT.
-        said.redirects =
-            on != nullptr && on->role().takes_redirects() && routing::reads_at_named_server(engine_.settings());
+        said.redirects = on != nullptr && on->role().takes_redirects() && role_tells_redirect();
         if (!role->primary) said.follows = address_of(role->follows, q.query->node());
     } else if (is_redirect) {
         said.role = server_role::replica;

@@ -13,14 +13,16 @@ bool calls_program(const listed_command& command) noexcept {
 // A server that redirects refuses a whole transaction for one command that reads or writes, but not for a script.
 bool is_answered_by_replica(const command_facts& transaction, std::string_view request, way_to_replica way) noexcept {
     bool has_program = false;
+    bool may_use_data = transaction.route != key_route::any;
     for (; !request.empty(); request.remove_prefix(request_size(request))) {
         const listed_command* const info = first_listed(request);
-        if (info == nullptr) continue;
-        const bool uses_data = info->has(command_flags::readonly) || info->has(command_flags::write);
+        const bool uses_data =
+            info != nullptr && (info->has(command_flags::readonly) || info->has(command_flags::write));
         if (uses_data && way.redirects_reads) return false;
-        has_program = has_program || calls_program(*info);
+        may_use_data = may_use_data || uses_data || info == nullptr;
+        has_program = has_program || (info != nullptr && calls_program(*info));
     }
-    return has_program || (!way.redirects_reads && transaction.route != key_route::any);
+    return has_program || (!way.redirects_reads && may_use_data);
 }
 
 }  // namespace

@@ -187,6 +187,34 @@ SCENARIO(single_server, that_is_a_replica_redirects_the_transaction_of_a_user_wh
     EXPECT_EQ(former.value_of("n"), "1");
 }
 
+SCENARIO(single_server, that_is_a_replica_is_left_after_multi_by_a_user_who_may_not_read) {
+    former.node().forbidden = successor.node().forbidden = {"EXISTS"};
+    config at_replica = settings();
+    lead_url_to(successor);
+    client c{at_replica};
+    static_cast<void>(c.new_session().try_execute(raw("MULTI")));
+    pass(1s);
+    session own = c.new_session();
+    ASSERT_EQ(ending_of(own.try_execute(raw("MULTI"))), "ok");
+    own.execute(raw("INCR", "n"));
+    own.execute(raw("EXEC"));
+    EXPECT_EQ(former.value_of("n"), "1");
+}
+
+SCENARIO(single_server, without_redirects_answers_no_transaction_of_reads_without_one_slot) {
+    forbid_redirects();
+    fail_over();
+    client c{settings()};
+    for (const auto& read : {raw("MGET", "a", "b"), raw("DBSIZE"), raw("EVAL_RO", "", 0), raw("MODULE.COUNT")}) {
+        transaction together;
+        together.add(read);
+        const auto refused = c.try_execute(together);
+        ASSERT_FALSE(refused.has_value()) << read.encoded().name();
+        EXPECT_TRUE(names_the_option(refused.error())) << refused.error().message();
+    }
+    EXPECT_EQ(former.count_of("EXEC"), 0);
+}
+
 SCENARIO(single_server, that_was_demoted_long_ago_passes_a_repeatable_script_on) {
     const script reads{simulation::scripts::reading_text};
     client c{settings()};

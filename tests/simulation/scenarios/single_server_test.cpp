@@ -334,11 +334,15 @@ SCENARIO(single_server, that_has_lost_the_link_to_its_successor_is_left_by_subsc
     fail_over();
     call(c, set("k", "1")).value();
     pass(2s);
+    const auto unlinked_at = simulation::scheduler::now();
     former.node().stream.unlinked_until = simulation::time_point::max();
     pass(2s);
     EXPECT_EQ(successor.count_of("SUBSCRIBE"), 0);
     pass(3s);
     EXPECT_EQ(successor.count_of("SUBSCRIBE"), 1);
+    message event = next_of(feed);
+    while (event.what != message_kind::gap) event = next_of(feed);
+    EXPECT_LE(event.from.time_since_epoch(), unlinked_at.time_since_epoch());
 }
 
 SCENARIO(single_server, is_left_for_the_url_without_redirects) {
