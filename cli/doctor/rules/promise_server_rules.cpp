@@ -87,8 +87,11 @@ void judge_replay(const shard_case& at, const examined_node& node) {
     }
     const bool has_acl_file = !node.settings.text("aclfile").empty();
     if (allows_everything(user->second, never_replayed)) {
-        if (has_unsaved_users(node) && (has_acl_file || !node.info.text("config_file").empty()))
-            not_checked("a restart takes the users from a file, and ACL SETUSER has changed them without saving");
+        // Without a file, only its command line can restrict the user, which then usually turns it off.
+        const bool may_start_otherwise =
+            has_acl_file || !node.info.text("config_file").empty() || user->second.contains("off");
+        if (may_start_otherwise && has_unsaved_users(node))
+            not_checked("ACL SETUSER has changed users, and a restart would undo that");
         return;
     }
     constexpr auto what = promise_problem::writes_dropped_at_start;

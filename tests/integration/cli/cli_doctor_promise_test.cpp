@@ -157,7 +157,7 @@ TEST(cli_doctor_promise, gives_steps_for_the_default_user_that_outlast_a_restart
     writer.execute(commands::incr("count"));
     if (const auto got = read_promise(url); got.summary.contains("writes_dropped_at_start")) {
         writer.execute(raw("ACL", "SETUSER", "default", "~*", "+@all"));
-        EXPECT_TRUE(mentions(read_promise(url).all.dump(), "ACL SETUSER has changed them without saving"));
+        EXPECT_TRUE(mentions(read_promise(url).all.dump(), "a restart would undo that"));
         run_steps(got);
     }
     await_promise(url, loses_nothing);
