@@ -255,8 +255,10 @@ void single_server_updater::ask(std::span<const search::address> all) {
     for (const search::address at : all) {
         const bool is_present = at == search::present_server;
         const routing::node_id node = is_present ? primary() : engine_.router().spare_at(at, is_unused);
-        // Servers answer a script without flags with READONLY, and only a command with REDIRECT.
-        const bool asks_by_read = is_present && refused_key_ && !role_tells_redirect();
+        // Servers answer a script without flags with READONLY, and only a command with REDIRECT. The user may lack the
+        // right to any other key than that of the script.
+        const bool asks_by_read =
+            is_present && refused_key_ && !refused_key_->empty() && !routing::reads_at_named_server(engine_.settings());
         auto what =
             asks_by_read ? routing::query_for_redirect(*refused_key_) : routing::query_of(routing::question::role);
         question& q = questions_.emplace_back();
@@ -265,12 +267,6 @@ void single_server_updater::ask(std::span<const search::address> all) {
                         [this, &q](const result<reply_view>& answer) { answered(q, answer); });
         q.query->ask(now + patience() + (is_present ? time_span{} : engine_.settings().connect_timeout));
     }
-}
-
-// A read would draw no REDIRECT: after READONLY the server answers it, and the user may lack the right to any other key
-// than that of the refused command.
-bool single_server_updater::role_tells_redirect() const noexcept {
-    return routing::reads_at_named_server(engine_.settings()) || (refused_key_ && refused_key_->empty());
 }
 
 // There was no memory for a question or its answer.
@@ -294,7 +290,9 @@ void single_server_updater::answered(question& q, const result<reply_view>& answ
     const bool is_redirect = !answer && answer.error().server_code() == "REDIRECT";
     if (const auto role = answer ? topology::read_role(*answer) : std::nullopt) {
         said.role = role->primary ? server_role::primary : server_role::replica;
-        said.redirects = on != nullptr && on->role().takes_redirects() && role_tells_redirect();
+        // In these cases, the refused command could not draw a REDIRECT.
+        said.redirects = on != nullptr && on->role().takes_redirects() &&
+                         (refused_key_.has_value() || routing::reads_at_named_server(engine_.settings()));
         if (!role->primary) said.follows = address_of(role->follows, q.query->node());
     } else if (is_redirect) {
         said.role = server_role::replica;

@@ -69,7 +69,6 @@ class single_server_updater final : public topology_updater, private timed {
     void begin_search();
     void ask(std::span<const search::address> all);
     void answered(question& q, const result<reply_view>& answer);
-    [[nodiscard]] bool role_tells_redirect() const noexcept;
     [[nodiscard]] bool is_stuck() const noexcept;
     void end_search(io::time_point now);
     void drop_questions();

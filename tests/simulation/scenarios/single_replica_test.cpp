@@ -201,6 +201,17 @@ SCENARIO(single_server, that_is_a_replica_is_left_after_multi_by_a_user_who_may_
     EXPECT_EQ(former.value_of("n"), "1");
 }
 
+SCENARIO(single_server, that_is_a_replica_is_left_after_refusals_with_and_without_a_key) {
+    config at_replica = settings("retry_on=nothing");
+    lead_url_to(successor);
+    async_client c{at_replica};
+    const auto without_key = start(c, raw("FCALL", "f", 0));
+    const auto with_key = start(c, raw("EVAL", simulation::scripts::reading_text, 1, "k"));
+    EXPECT_EQ(ending_of(with_key.get()), "ok");
+    EXPECT_EQ(former.count_of("EVAL"), 1);
+    EXPECT_FALSE(without_key.get().has_value()) << "there is no such function";
+}
+
 SCENARIO(single_server, without_redirects_answers_no_transaction_of_reads_without_one_slot) {
     forbid_redirects();
     fail_over();
