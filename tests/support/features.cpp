@@ -54,6 +54,7 @@ constexpr auto feature_table = std::to_array<server_feature>({
     {"several parameters in CONFIG GET and SET", since(7, 2), since(7, 0)},
     {"several sections in INFO", since(7, 2), since(7, 0)},
     {"sharded Pub/Sub", since(7, 2), since(7, 0)},
+    {"shortened names of unknown commands", since(7, 2), since(7, 0)},
     {"SINTERCARD and ZINTERCARD", since(7, 2), since(7, 0)},
     {"SORT_RO", since(7, 2), since(7, 0)},
     {"subcommands in COMMAND and in statistics", since(7, 2), since(7, 0)},

@@ -261,9 +261,11 @@ TEST(cli_doctor_cluster, follows_a_wrong_replication_password_to_refused_writes_
     configure(nodes.node(1), "min-replicas-to-write", "1");
     nodes.node(1).admin()({"CLIENT", "KILL", "TYPE", "replica"});
     nodes.node(2).admin()({"ACL", "SETUSER", "default", ">second-secret", "-set"});
-    auto got = await_findings(url,
-                              "replication_login replica_unlinked too_few_replicas! users_differ replica_missing "
-                              "users_unsaved settings_differ");
+    const std::string first = "replication_login replica_unlinked too_few_replicas! users_differ";
+    const bool counts_changes = server_has("subcommands in COMMAND and in statistics");
+    const auto last = std::string{"replica_missing "} + (counts_changes ? "users_unsaved " : "") + "settings_differ";
+    // Each attempt of a newer replica has enough commands for another finding.
+    auto got = await_findings(url, first + " " + last, {}, first + " commands_refused " + last);
     EXPECT_TRUE(mentions(got.facts["replication_login"],
                          nodes.at(4) + ": its masterauth is not the password of " + nodes.at(1)));
     EXPECT_TRUE(mentions(got.facts["users_differ"], nodes.at(2) + ": the user default has -set, which"));

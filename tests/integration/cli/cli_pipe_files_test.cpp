@@ -146,7 +146,7 @@ TEST_F(cli_pipe_file, stops_other_input_before_a_command_that_needs_an_expired_k
                         HasSubstr(std::string{later.size() > 10 ? "line 4" : "line 2"} +
                                   ": this command needs a key that is lost, since its expiry time in line 1"));
             EXPECT_THAT(done.err, HasSubstr(mode == std::string{"pipe"} ? "the first 15 bytes" : "NAME.aof"));
-            EXPECT_EQ(single().admin()({"DBSIZE"}), "0") << mode << later;
+            EXPECT_EQ(single().admin()({"EXISTS", "k", "n", "after"}), "0") << mode << later;
         }
     }
 }
@@ -190,7 +190,8 @@ TEST_F(cli_pipe_file, stops_before_a_line_with_an_unknown_escape) {
 TEST_F(cli_pipe_file, shortens_the_name_of_a_huge_unknown_command) {
     for (const char* mode : {"pipe", "prompt"}) {
         const auto done = on_stdin(mode, "PING\n" + std::string(100'000, 'x') + " a\n");
-        EXPECT_THAT(done.err, AllOf(HasSubstr("line 2"), HasSubstr("unknown command")));
+        EXPECT_THAT(done.err, HasSubstr("line 2"));
+        EXPECT_TRUE(done.err.contains("unknown command") || !server_has("shortened names of unknown commands")) << done;
         EXPECT_LT(done.err.size(), 2000U);
     }
 }

@@ -63,6 +63,9 @@ struct service : sentinel_set {
             done = cli(words, stdout_is::pipe, {"VALKEY_URL=" + url});
             return done.err.find("NOGOODSLAVE") == std::string::npos;
         });
+        // Only a sentinel that can coordinate a failover says why it does not.
+        if (done.err.starts_with("valkeyxx: this failover is not coordinated"))
+            done.err.erase(0, done.err.find('\n') + 1);
         return done;
     }
     void expect_refusal() {

@@ -100,6 +100,7 @@ TEST_F(script_errors, of_scripts_that_only_read_are_given_back_at_once) {
 }
 
 TEST_F(script_errors, of_a_lock_that_has_to_wait_for_replicas_are_waited_out) {
+    SKIP_WITHOUT("NOREPLICAS in scripts");
     const auto watcher = std::make_shared<recorder>();
     config settings = config_to(server().port());
     settings.watcher = watcher;

@@ -16,6 +16,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -211,11 +212,14 @@ TEST_F(cluster_scatter_failover, graceful_failovers_fail_nothing) {
     cluster waiting_in_resp2{settings};
     async_cluster started_in_resp2{settings};
     waiting.execute(across_slots(mset(pairs())));
+    // That server leaves the paused writes without a reply.
+    const bool loses_replies = !server_has("CLUSTER FAILOVER that keeps paused clients connected");
+    const auto write = loses_replies ? across_slots(mset(pairs())).repeatable() : across_slots(mset(pairs()));
     traffic sizes{waiting, started, dbsize()};
-    traffic writes{waiting, started, across_slots(mset(pairs()))};
+    traffic writes{waiting, started, write};
     traffic reads{waiting, started, across_slots(mget(names()))};
     traffic sizes_in_resp2{waiting_in_resp2, started_in_resp2, dbsize()};
-    traffic writes_in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mset(pairs()))};
+    traffic writes_in_resp2{waiting_in_resp2, started_in_resp2, write};
     traffic reads_in_resp2{waiting_in_resp2, started_in_resp2, across_slots(mget(names()))};
     for (int shard = 0; shard < 3; ++shard) {
         writes.await_more(20);

@@ -108,9 +108,10 @@ TEST(caller_memory, is_refused_for_a_reply_that_cannot_be_read_again) {
     client c{to_server()};
     c.execute(cmd::set("kept", "abc"));
     const script read{"return redis.call('GET', KEYS[1])"};
-    for (const command<value>& harmless :
-         {raw("GETEX", "kept", "EX", 1000), raw("ECHO", "abc"), read.call_ro({"kept"})})
+    for (const command<value>& harmless : {raw("GETEX", "kept", "EX", 1000), raw("ECHO", "abc")})
         EXPECT_EQ(c.execute(harmless.into(buffer)), 3U) << harmless.encoded().name();
+    SKIP_WITHOUT("EVAL_RO");
+    EXPECT_EQ(c.execute(read.call_ro({"kept"}).into(buffer)), 3U);
 }
 
 TEST(caller_memory, takes_only_strings) {

@@ -51,7 +51,8 @@ INSTANTIATE_TEST_SUITE_P(with, library_script,
 
 TEST_P(library_script, a_conflict_shows_wherever_a_failure_does) {
     expect_conflict_in<pipeline>();
-    expect_conflict_in<transaction>();
+    if (std::string_view{GetParam()}.empty() || server_has("exactly-once transactions"))
+        expect_conflict_in<transaction>();
     EXPECT_THAT(what_is_thrown([&] { c.execute(update(0).as<void>()); }), HasSubstr("another version"));
     auto own = c.new_session();
     EXPECT_EQ(own.try_execute(update(0)).error(), errc::transaction_conflict);
