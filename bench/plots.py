@@ -96,7 +96,7 @@ def commands_plot(results: dict[str, Any], summaries: list[Summary]) -> Drawing:
     for values in groups.values():
         values.sort(key=lambda v: order.index(v[0]))
 
-    bar, gap, left, top = 13, 10, 270, 78
+    bar, gap, left, top = 13, 10, 310, 78
     marks = ticks(max(s["cpu_ratio"] for s in summaries))
     scale = (WIDTH - MARGIN - 36 - left) / marks[-1]  # 36: the figure behind the longest bar
     bottom = top + sum(len(values) * bar + gap for values in groups.values())
