@@ -52,7 +52,7 @@ namespace valkeyxx::commands {
 
 VALKEYXX_BEGIN_REFUSALS
 
-template <class... None>
+template <class... Nothing>
 command<bool> set(std::string_view, valkeyxx::detail::without_codec, const set_options& = {}) VALKEYXX_NO_CODEC;
 template <class Time>
     requires(!std::is_same_v<Time, set_options>)
