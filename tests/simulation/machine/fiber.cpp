@@ -20,7 +20,17 @@ namespace {
 constexpr std::size_t stack_size = 1024 * 1024;  // only the pages that are used take memory
 constexpr std::size_t guard_size = 64 * 1024;    // at its end, so that an overflow is a crash
 
-thread_local std::vector<void*> spare_stacks;
+// Many runs have a thread of their own, and a process can have only so many mappings.
+struct stacks : std::vector<void*> {
+    stacks() = default;
+    stacks(const stacks&) = delete;
+    stacks& operator=(const stacks&) = delete;
+    ~stacks() {
+        for (void* const stack : *this) ::munmap(stack, stack_size);
+    }
+};
+
+thread_local stacks spare_stacks;
 thread_local fiber* resumed_fiber = nullptr;
 
 void* take_stack() {
