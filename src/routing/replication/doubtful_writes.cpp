@@ -12,7 +12,9 @@ void doubtful_writes::add(carrier on, write what, std::uint64_t next_number, tim
         return;
     }
     for (int replicas = 1; replicas <= what.replicas; ++replicas) {
-        all_[{on, replicas}].insert_or_assign(what.keys, doubt{.first_later = next_number, .since = now});
+        group& to = all_[{on, replicas}];
+        to.latest = std::max(to.latest, next_number);
+        to.doubts.insert_or_assign(what.keys, doubt{.first_later = next_number, .since = now});
     }
 } catch (const std::bad_alloc&) {
     any_key_since_ = now;
@@ -21,9 +23,12 @@ void doubtful_writes::add(carrier on, write what, std::uint64_t next_number, tim
 auto doubtful_writes::latest_for(write what, time_point now) noexcept -> std::optional<time_point> {
     if (any_key_since_ && now - *any_key_since_ > longest) any_key_since_.reset();
     std::optional<time_point> latest = any_key_since_;
-    const auto note = [&latest](const doubt& d) { latest = std::max(latest.value_or(d.since), d.since); };
-    for (const auto& [of, doubts] : all_) {
+    for (const auto& [of, each] : all_) {
         if (of.second > what.replicas) continue;
+        const by_keys& doubts = each.doubts;
+        const auto note = [&latest, &each](const doubt& d) {
+            if (d.first_later >= each.ended_before) latest = std::max(latest.value_or(d.since), d.since);
+        };
         if (what.keys == every_slot) {
             for (const auto& [keys, d] : doubts) note(d);
             continue;
@@ -51,26 +56,28 @@ void doubtful_writes::lost(carrier on) noexcept {
         moved.key().first = no_carrier;
         auto placed = all_.insert(std::move(moved));
         if (placed.inserted) continue;
-        by_keys& known = placed.position->second;
-        known.merge(placed.node.mapped());
-        for (const auto& [keys, d] : placed.node.mapped()) {
-            doubt& other = known.find(keys)->second;
+        group& known = placed.position->second;
+        group& added = placed.node.mapped();
+        known.latest = std::max(known.latest, added.latest);
+        known.ended_before = std::max(known.ended_before, added.ended_before);
+        known.doubts.merge(added.doubts);
+        for (const auto& [keys, d] : added.doubts) {
+            doubt& other = known.doubts.find(keys)->second;
             if (d.first_later >= other.first_later) other = d;
         }
     }
 }
 
 void doubtful_writes::proved(write what, std::uint64_t number) noexcept {
-    const auto is_earlier = [number](const auto& each) { return each.second.first_later <= number; };
     for (auto each = all_.begin(); each != all_.end();) {
-        by_keys& doubts = each->second;
+        group& g = each->second;
         if (each->first.second <= what.replicas && one_shard_) {
-            std::erase_if(doubts, is_earlier);
+            g.ended_before = std::max(g.ended_before, number + 1);
         } else if (each->first.second <= what.replicas) {
-            const auto found = doubts.find(what.keys);
-            if (found != doubts.end() && is_earlier(*found)) doubts.erase(found);
+            const auto found = g.doubts.find(what.keys);
+            if (found != g.doubts.end() && found->second.first_later <= number) g.doubts.erase(found);
         }
-        each = doubts.empty() ? all_.erase(each) : std::next(each);
+        each = g.doubts.empty() || g.latest < g.ended_before ? all_.erase(each) : std::next(each);
     }
 }
 

@@ -55,9 +55,15 @@ class doubtful_writes {
         time_point since;
     };
     using by_keys = std::map<order_key, doubt>;
+    // With one shard, a proof ends the earlier doubts for all keys. It only sets a mark, since each write is a proof.
+    struct group {
+        by_keys doubts;
+        std::uint64_t ended_before = 0;  // doubts with a smaller `first_later` do not count
+        std::uint64_t latest = 0;        // the greatest `first_later`
+    };
 
     // By connection, and by a number of replicas that are not known to have the writes.
-    std::map<std::pair<carrier, int>, by_keys> all_;
+    std::map<std::pair<carrier, int>, group> all_;
     // For a write in a cluster that has no slot, or if there was no memory. It concerns all keys for the `longest`
     // time.
     std::optional<time_point> any_key_since_;

@@ -131,6 +131,26 @@ TEST_F(doubtful_writes_test, for_all_keys_of_one_shard_end_with_any_proof) {
     EXPECT_TRUE(doubts.empty());
 }
 
+TEST_F(doubtful_writes_test, of_one_shard_agree_with_a_list_from_which_each_proof_removes_the_earlier_ones) {
+    std::mt19937_64 random{3};  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed): repeatable
+    doubtful_writes doubts{true};
+    std::map<order_key, std::uint64_t> open;  // the number of the next command at the last failure
+    for (std::uint64_t next = 50; next < 10'000; ++next) {
+        const auto slot = static_cast<order_key>(random() % 20);
+        if (random() % 2 == 0) {
+            doubts.add(random() % 3, {slot, 1}, open[slot] = next, now);
+        } else {
+            const std::uint64_t number = next - 1 - (random() % 10);
+            doubts.proved({slot, 1}, number);
+            std::erase_if(open, [number](const auto& each) { return each.second <= number; });
+        }
+        if (random() % 4 == 0) doubts.lost(1 + (random() % 2));
+        ASSERT_EQ(doubts.empty(), open.empty()) << next;
+        for (order_key each = 0; each < 20; ++each)
+            ASSERT_EQ(doubts.latest_for({each, 1}, now).has_value(), open.contains(each)) << next;
+    }
+}
+
 TEST_F(doubtful_writes_test, without_a_slot_concern_a_whole_cluster_for_a_limited_time) {
     doubtful_writes doubts{false};
     doubts.add(1, {every_slot, 1}, 10, now);
