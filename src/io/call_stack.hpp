@@ -81,7 +81,11 @@ class call_stack<thread_context, thread_info_base> {
     static tss_ptr<context> head() noexcept { return {}; }
 #else
     static tss_ptr<context>& head() noexcept { return top_; }
-    static inline tss_ptr<context> top_;
+#    ifdef __clang__
+    [[clang::no_destroy]]  // A client may still run when the program exits.
+#    endif
+    static inline tss_ptr<context>
+        top_;
 #endif
 };
 
