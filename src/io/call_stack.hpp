@@ -82,10 +82,11 @@ class call_stack<thread_context, thread_info_base> {
 #else
     static tss_ptr<context>& head() noexcept { return top_; }
 #    ifdef __clang__
-    [[clang::no_destroy]]  // A client may still run when the program exits.
+    // A client may still run when the program exits.
+    [[clang::no_destroy]] static inline tss_ptr<context> top_;
+#    else
+    static inline tss_ptr<context> top_;
 #    endif
-    static inline tss_ptr<context>
-        top_;
 #endif
 };
 
