@@ -199,6 +199,7 @@ SCENARIO(single_server, that_is_a_replica_is_left_after_multi_by_a_user_who_may_
     own.execute(raw("INCR", "n"));
     own.execute(raw("EXEC"));
     EXPECT_EQ(former.value_of("n"), "1");
+    EXPECT_EQ(successor.count_of("EXISTS"), 0);
 }
 
 SCENARIO(single_server, that_is_a_replica_is_left_after_refusals_with_and_without_a_key) {
