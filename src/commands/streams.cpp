@@ -63,7 +63,8 @@ arguments claim(std::string_view key, std::string_view group, std::string_view c
     args << ids.view();
     // The server would take a time before 1970 for the current time, also if it follows from the idle time.
     constexpr std::chrono::milliseconds longest_idle = std::chrono::years{50};
-    if (options.idle) args << "IDLE" << std::min(detail::milliseconds_of(*options.idle), longest_idle.count());
+    if (options.idle)
+        args << "IDLE" << std::min<std::int64_t>(detail::milliseconds_of(*options.idle), longest_idle.count());
     if (options.delivered_at) args << "TIME" << std::max<std::int64_t>(0, options.delivered_at->milliseconds());
     if (options.deliveries) args << "RETRYCOUNT" << *options.deliveries;
     args.when(options.force, "FORCE");
