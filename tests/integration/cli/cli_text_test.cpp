@@ -57,6 +57,15 @@ TEST(cli_text, keys_are_quoted_on_a_terminal_as_valkey_cli_does) {
     EXPECT_EQ(counts.out.find('\x1b'), std::string::npos) << counts;
 }
 
+TEST(cli_text, a_key_of_one_word_is_quoted_if_it_would_control_the_terminal) {
+    auto admin = world<servers>().single.admin();
+    admin({"SELECT", "2"});
+    admin({"SET", "\x1b[2J", "1"});
+    const auto shown = cli({"--url", url(), "-n", "2", "scan"}, stdout_is::terminal);
+    EXPECT_EQ(sorted_lines(shown.out), "\"\\x1b[2J\"\n");
+    admin({"FLUSHDB"});
+}
+
 TEST(cli_text, no_key_is_printed_as_two) {
     const auto run = [](arguments words) {
         words.insert(words.begin(), {"--url", url(), "-n", "1"});
