@@ -41,7 +41,8 @@ zig_toolchain() {
     # Without these options, it would add debug information and a sanitizer.
     local options="-target $3 -g0 -fno-sanitize=undefined"
     toolchain "$1" "$2" "$zig cc $options" "$zig c++ $options" \
-        "set(CMAKE_AR $work/bin/ar)" "set(CMAKE_RANLIB $work/bin/ranlib)" "set(CMAKE_INSTALL_NAME_TOOL false)"
+        "set(CMAKE_AR $work/bin/ar)" "set(CMAKE_RANLIB $work/bin/ranlib)" "set(CMAKE_INSTALL_NAME_TOOL false)" \
+        "set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)"  # zig refuses the option for that
     for tool in ar ranlib; do write_script "$work/bin/$tool" "exec $zig $tool \"\$@\""; done
 }
 
