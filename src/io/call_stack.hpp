@@ -80,13 +80,14 @@ class call_stack<thread_context, thread_info_base> {
     // It has no state of its own. `top_` is left to the program, where other settings give it another size.
     static tss_ptr<context> head() noexcept { return {}; }
 #else
-    static tss_ptr<context>& head() noexcept { return top_; }
-#    ifdef __clang__
-    // A client may still run when the program exits.
-    [[clang::no_destroy]] static inline tss_ptr<context> top_;
-#    else
-    static inline tss_ptr<context> top_;
-#    endif
+    // A client may still run when the program exits. The program's Asio shares `top_`, so it has the layout of `head`.
+    union never_destroyed {
+        never_destroyed() : head{} {}
+        ~never_destroyed() {}  // NOLINT(modernize-use-equals-default): that would delete it
+        tss_ptr<context> head;
+    };
+    static inline never_destroyed top_;
+    static tss_ptr<context>& head() noexcept { return top_.head; }
 #endif
 };
 
