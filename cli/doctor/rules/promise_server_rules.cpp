@@ -85,19 +85,15 @@ void judge_replay(const shard_case& at, const examined_node& node) {
         const auto refusal = node.unanswered.find("users");
         return not_checked(refusal == node.unanswered.end() ? "ACL LIST does not list it" : refusal->second);
     }
-    const bool has_acl_file = !node.settings.text("aclfile").empty();
     if (allows_everything(user->second, never_replayed)) {
-        // Without a file, only its command line can restrict the user, which then usually turns it off.
-        const bool may_start_otherwise =
-            has_acl_file || !node.info.text("config_file").empty() || user->second.contains("off");
-        if (may_start_otherwise && has_unsaved_users(node))
-            not_checked("ACL SETUSER has changed users, and a restart would undo that");
+        // Also without files: the command line can restrict the user.
+        if (has_unsaved_users(node)) not_checked("ACL SETUSER has changed users, and a restart would undo that");
         return;
     }
     constexpr auto what = promise_problem::writes_dropped_at_start;
     at.add(what, node.name(), "has a user default that may not run all writes on all keys");
     // A change that is not saved would only hide the problem.
-    if (user->second.contains("off") && has_acl_file) {
+    if (user->second.contains("off") && !node.settings.text("aclfile").empty()) {
         std::vector<std::string> allow{"ACL", "SETUSER", "default", "~*", "+@all"};
         if (limits_databases(user->second)) allow.emplace_back("alldbs");
         at.add_step(what, node, allow);

@@ -165,6 +165,17 @@ TEST(cli_doctor_promise, gives_steps_for_the_default_user_that_outlast_a_restart
     EXPECT_EQ(writer.execute(commands::get("count")), "1");
 }
 
+TEST(cli_doctor_promise, does_not_trust_rights_that_the_command_line_takes_away_at_a_restart) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    valkey_server primary{{.extra = durable({"--user", "default", "on", "nopass", "~app:*", "&*", "+@all"})}};
+    primary.wait();
+    const valkey_server replica{{.extra = following(primary)}};
+    const std::string url = url_at(primary) + store;
+    if (!read_promise(url).summary.contains("writes_dropped_at_start")) GTEST_SKIP() << "this server drops no writes";
+    primary.admin()({"ACL", "SETUSER", "default", "~*"});
+    EXPECT_TRUE(mentions(read_promise(url).all.dump(), "a restart would undo that"));
+}
+
 TEST(cli_doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {
     const replicated_server servers;
     const std::string url = url_at(servers.primary) + store;
