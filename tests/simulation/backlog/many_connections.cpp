@@ -71,7 +71,10 @@ class crowd_run {
         end_calls();
         log.end("end");
         if (crowd_.end == finish::close) return;
-        if (crowd_.end == finish::release && crowd_.fault == mishap::none) run_short();
+        const bool has_idle_connections = crowd_.end == finish::release && crowd_.fault == mishap::none;
+        if (has_idle_connections) use_idle_connections();
+        log.end("reuse", 450);
+        if (has_idle_connections) run_short();
         log.end("shortage");
         hold(false);
         world_.computer.sleep_for(time_to_be_idle + time_to_wait);
@@ -182,6 +185,15 @@ class crowd_run {
         if (must_succeed && !failure_.empty()) world_.judgement.fail("a call has failed: " + failure_);
         if (ended_ != size_)
             world_.judgement.fail(std::to_string(ended_) + " of " + std::to_string(size_) + " calls have ended");
+    }
+
+    // These calls cost so little, and so evenly, that a search among the connections shows.
+    void use_idle_connections() {
+        for (const std::string& key : keys_)
+            client_->start(raw("GET", key).apart(), [this](const result<value>& r) { note_end(r); });
+        world_.computer.sleep_for(time_to_wait);
+        if (ended_ != 2 * size_ || !failure_.empty())
+            world_.judgement.fail("a call on an idle connection has not succeeded: " + failure_);
     }
 
     // A subscriber needs a connection of its own.

@@ -20,7 +20,6 @@ constexpr std::uint64_t work_beside_step = 100'000;  // for a refresh or a check
 #else
 constexpr std::uint64_t work_beside_step = 2'000'000;
 #endif
-constexpr std::uint64_t most_growth_of_step = 6;
 
 outcome run_steps_once(const stepped_plan& p, std::size_t size, step_log& log, trace::mode m) {
     auto around = std::make_shared<surroundings>(p.servers, m);
@@ -47,14 +46,14 @@ outcome run_steps_with(const stepped_plan& p, std::size_t size, step_log& log, t
     outcome result;
     std::thread{[&] { result = run_steps_once(p, size, log, m); }}.join();
     if (m != trace::mode::all) return result;
-    for (const auto& [name, work] : log.steps())
-        std::printf("size %zu, %s: %s blocks\n", size, name.c_str(), std::to_string(work).c_str());
+    for (const step_log::step& each : log.steps())
+        std::printf("size %zu, %s: %s blocks\n", size, each.name.c_str(), std::to_string(each.work).c_str());
     return result;
 }
 
 std::optional<std::string> excess_of(const step_log& small, const step_log& large) {
     for (const auto& [few, many] : std::views::zip(small.steps(), large.steps())) {
-        if (many.work <= (most_growth_of_step * few.work) + work_beside_step) continue;
+        if (many.work <= (few.work * few.most_percent / 100) + work_beside_step) continue;
         return "the step \"" + many.name + "\" costs " + std::to_string(many.work) + " blocks, and " +
                std::to_string(few.work) + " for a quarter of the size";
     }
@@ -63,9 +62,10 @@ std::optional<std::string> excess_of(const step_log& small, const step_log& larg
 
 }  // namespace
 
-void step_log::end(std::string_view name) {
+void step_log::end(std::string_view name, std::uint64_t most_percent) {
     const std::uint64_t so_far = client_work.blocks;
-    steps_.push_back({.name = std::string{name}, .work = so_far - std::exchange(counted_, so_far)});
+    steps_.push_back(
+        {.name = std::string{name}, .work = so_far - std::exchange(counted_, so_far), .most_percent = most_percent});
 }
 
 plan quick_servers(std::uint64_t seed, bool is_single) {

@@ -20,10 +20,11 @@ class step_log {
     struct step {
         std::string name;
         std::uint64_t work = 0;
+        std::uint64_t most_percent = 0;
     };
 
-    /// All work since the last call was for this step.
-    void end(std::string_view name);
+    /// All work since the last call was for this step. Four times the size may cost `most_percent` of it.
+    void end(std::string_view name, std::uint64_t most_percent = 600);
     [[nodiscard]] const std::vector<step>& steps() const noexcept { return steps_; }
 
   private:
