@@ -35,6 +35,17 @@ arguments following(const valkey_server& primary, arguments more = {}) {
     return durable(more);
 }
 
+// These servers have no file for ACL SAVE. Only their counters of commands show doctor that users are unsaved.
+void take_users_for_saved(const valkey_server& server) {
+    server.admin()({"CONFIG", "RESETSTAT"});
+}
+
+void set_user(const valkey_server& server, arguments rules) {
+    rules.insert(rules.begin(), {"ACL", "SETUSER"});
+    server.admin()(rules);
+    take_users_for_saved(server);
+}
+
 // In the shell in which doctor has run.
 void run_steps(const promise_section& got, const nlohmann::json& problems) {
     for (const auto& problem : problems) {
@@ -208,10 +219,11 @@ TEST(cli_doctor_promise, mends_the_rights_of_the_writer_and_says_what_it_may_not
     const arguments as_app{"--writer", "app"};
     EXPECT_TRUE(says(await_promise(url, "no no yes: rights_missing", as_app), "rights_missing", "is missing or off"));
     for (const valkey_server* one : {&servers.primary, &servers.replica})
-        one->admin()({"ACL", "SETUSER", "app", "on", ">secret", "~count", "+incr", "+get", "+ping"});
+        set_user(*one, {"app", "on", ">secret", "~count", "+incr", "+get", "+ping"});
     const auto got = await_promise(url, "yes yes yes: rights_missing", as_app);
     EXPECT_TRUE(says(got, "rights_missing", "lacks +eval +evalsha +exists +info +pexpire +set +time +wait ~a"));
     run_steps(got);
+    for (const valkey_server* one : {&servers.primary, &servers.replica}) take_users_for_saved(*one);
     await_promise(url, loses_nothing, as_app);
 
     // These rights are enough to write, but not to examine.
@@ -304,10 +316,11 @@ TEST(cli_doctor_promise, mends_the_rights_of_sentinels) {
     SKIP_WITHOUT("ACL DRYRUN");
     sentinel_set set{{.sentinels = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
     set.wait();
-    set.server(1).admin()({"ACL", "SETUSER", "default", "-slaveof"});
+    set_user(set.server(1), {"default", "-slaveof"});
     const auto got = await_promise(set.url() + store, "no yes yes: no_failover");
     EXPECT_TRUE(says(got, "no_failover", "Run the steps of the findings promotion_refused"));
     run_steps(got, parsed(got.run.out).at("findings"));
+    take_users_for_saved(set.server(1));
     await_promise(got.url, keeps_writing);
 }
 
@@ -316,17 +329,15 @@ TEST(cli_doctor_promise, cannot_rule_out_a_stop_if_it_may_not_check_the_rights_o
     sentinel_set set{{.sentinels = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
     set.wait();
     for (const int i : {0, 1, 2}) {
-        for (const char* user : {"doc", "app"})
-            set.server(i).admin()({"ACL", "SETUSER", user, "on", ">pw", "~*", "+@all"});
+        for (const char* user : {"doc", "app"}) set_user(set.server(i), {user, "on", ">pw", "~*", "+@all"});
     }
     const std::string url = "valkey+sentinel://doc:pw@" + set.sentinel(0).address() + "/" + set.name() + store;
     const arguments options{"--writer", "app", "--require", "no-stop"};
-    auto replica = set.server(1).admin();
-    replica({"ACL", "SETUSER", "doc", "-acl|dryrun"});
+    set_user(set.server(1), {"doc", "-acl|dryrun"});
     await_promise(url, keeps_writing, options);  // ACL LIST shows that they have all rights
-    replica({"ACL", "SETUSER", "default", "-slaveof"});
+    set_user(set.server(1), {"default", "-slaveof"});
     for (const char* hidden : {"-acl|dryrun", "-client|list"}) {
-        replica({"ACL", "SETUSER", "doc", "+@all", hidden});
+        set_user(set.server(1), {"doc", "+@all", hidden});
         const auto got = await_promise(url, "no yes unknown ?", options);
         EXPECT_EQ(got.run.exit_code, 4) << hidden;
         EXPECT_TRUE(mentions(got.all.at("not_checked").dump(), "the rights of sentinels")) << hidden;
@@ -340,10 +351,10 @@ TEST(cli_doctor_promise, sees_a_replica_that_is_down_and_then_has_never_synchron
     const std::string url = set.url() + store;
     set.server(1).kill9();
     EXPECT_TRUE(says(await_promise(url, "unknown unknown yes: cannot_confirm ?"), "cannot_confirm", "Bring back"));
-    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    set_user(set.server(0), {"default", "-psync", "-sync"});
     set.server(1).restart();
     await_promise(url, "yes yes yes: cannot_confirm replica_unsynced");
-    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});  // after SYNC, it would never confirm
+    set_user(set.server(0), {"default", "+psync"});  // after SYNC, it would never confirm
     await_promise(url, loses_nothing);
 }
 
@@ -352,19 +363,19 @@ TEST(cli_doctor_promise, sees_a_replica_with_the_data_of_another_primary) {
     sentinel_set set{{.replicas = 3, .down_after = std::chrono::minutes{3}, .extra = durable()}};
     set.wait();
     const std::string url = set.url() + store;
-    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    set_user(set.server(0), {"default", "-psync", "-sync"});
     give_foreign_data(set.server(1), set.server(0));
     EXPECT_TRUE(says(await_promise(url, "yes yes no: replica_unsynced"), "replica_unsynced", set.server(1).address()));
-    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});
+    set_user(set.server(0), {"default", "+psync"});
     await_promise(url, keeps_writing);
 }
 
 TEST(cli_doctor_promise, cannot_tell_whose_data_the_only_replica_has_if_the_primary_refuses_info) {
     sentinel_set set{{.replicas = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
     set.wait();
-    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    set_user(set.server(0), {"default", "-psync", "-sync"});
     give_foreign_data(set.server(1), set.server(0));
-    set.server(0).admin()({"ACL", "SETUSER", "default", "-info"});
+    set_user(set.server(0), {"default", "-info"});
     await_promise(set.url() + store, "unknown unknown unknown ?");
 }
 

@@ -39,7 +39,7 @@ struct servers {
         fill();
     }
     void fill() {
-        valkeyxx::cluster c{cluster.url()};
+        valkeyxx::cluster c{cluster.url() + "?command_timeout=60s"};  // for a sanitizer on a busy machine
         pipeline batch;
         for (int i = 0; i < 20'000; ++i) {
             batch.add(set((i % 4 == 0 ? "user:" : "order:") + std::to_string(i), "v"));
