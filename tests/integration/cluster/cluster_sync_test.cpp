@@ -71,7 +71,7 @@ TEST_P(cluster_sync, sets_and_gets_in_every_slot) {
     const auto keys = key_for_each_slot("every:");
     pipeline writes;
     for (const auto& key : keys) writes.add(set(key, "value of " + key));
-    EXPECT_TRUE(client.execute(writes).ok());
+    client.execute(writes).throw_first_error();
     for (std::size_t slot = 0; slot < keys.size(); slot += 7) {
         ASSERT_EQ(client.execute(get(keys[slot])), "value of " + keys[slot]) << "slot " << slot;
     }
