@@ -140,7 +140,12 @@ class upper_limit : public exact<T> {
 
 // NOLINTBEGIN(bugprone-std-namespace-modification): the standard allows it for a type of the program
 template <class T, class Char>
-struct std::formatter<valkeyxx::exact<T>, Char> : std::formatter<T, Char> {};
+struct std::formatter<valkeyxx::exact<T>, Char> : std::formatter<T, Char> {
+    template <class Context>
+    Context::iterator format(valkeyxx::exact<T> number, Context& out) const {
+        return std::formatter<T, Char>::format(static_cast<T>(number), out);  // that of libc++ does not convert
+    }
+};
 template <class T, class Char>
-struct std::formatter<valkeyxx::upper_limit<T>, Char> : std::formatter<T, Char> {};
+struct std::formatter<valkeyxx::upper_limit<T>, Char> : std::formatter<valkeyxx::exact<T>, Char> {};
 // NOLINTEND(bugprone-std-namespace-modification)

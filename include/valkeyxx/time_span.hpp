@@ -73,4 +73,9 @@ class time_span : public std::chrono::milliseconds {
 }  // namespace valkeyxx
 
 template <class Char>
-struct std::formatter<valkeyxx::time_span, Char> : std::formatter<std::chrono::milliseconds, Char> {};
+struct std::formatter<valkeyxx::time_span, Char> : std::formatter<std::chrono::milliseconds, Char> {
+    template <class Context>
+    Context::iterator format(std::chrono::milliseconds time, Context& out) const {
+        return std::formatter<std::chrono::milliseconds, Char>::format(time, out);  // that of libc++ does not convert
+    }
+};

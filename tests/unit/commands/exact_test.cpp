@@ -95,6 +95,7 @@ TEST(exact, arithmetic_on_an_option_is_checked_too) {
     EXPECT_THROW(small *= 0.5, exception);
     EXPECT_EQ(small--, 255);
     EXPECT_EQ(std::format("{:04}", small *= 0.5), "0127");
+    EXPECT_EQ(std::format("{:x}", upper_limit<std::uint8_t>{SIZE_MAX}), "ff");
 }
 
 }  // namespace
