@@ -81,6 +81,7 @@ class call_stack<thread_context, thread_info_base> {
     static tss_ptr<context> head() noexcept { return {}; }
 #else
     // A client may still run when the program exits. The program's Asio shares `top_`, so it has the layout of `head`.
+    // If that Asio initializes it first, it also destroys it, but only after the static objects that were made later.
     union never_destroyed {
         never_destroyed() : head{} {}
         ~never_destroyed() {}  // NOLINT(modernize-use-equals-default): that would delete it

@@ -87,7 +87,10 @@ void judge_replay(const shard_case& at, const examined_node& node) {
     }
     if (allows_everything(user->second, never_replayed)) {
         // Also without files: the command line can restrict the user.
-        if (has_unsaved_users(node)) not_checked("ACL SETUSER has changed users, and a restart would undo that");
+        if (has_unsaved_users(node))
+            not_checked(
+                "ACL SETUSER has changed users, and a restart would undo that; save them, or add them to what the "
+                "server starts with and run CONFIG RESETSTAT");
         return;
     }
     constexpr auto what = promise_problem::writes_dropped_at_start;
