@@ -155,7 +155,11 @@ options parse(int argc, char** argv) {
 
 // For a run that ends the program: which one it was.
 char replay[256];
+#ifdef __OPTIMIZE__
 constexpr unsigned longest_run_seconds = 120;
+#else
+constexpr unsigned longest_run_seconds = 3600;  // with sanitizers, a large backlog takes many minutes
+#endif
 
 extern "C" void died(int signal) {
     const char* const what = signal == SIGALRM ? "\na run does not end; again with: " : "\ndied in: ";
