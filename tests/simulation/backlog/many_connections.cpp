@@ -11,7 +11,6 @@
 
 #include "dice.hpp"
 #include "laws/tested_client.hpp"
-#include "machine/work.hpp"
 
 #include <valkeyxx/slot.hpp>
 
@@ -170,21 +169,14 @@ class crowd_run {
         }
     }
 
-    // The server searches its waiters in this thread. That is no work of the client.
-    [[nodiscard]] bool push_to(const std::string& key) const {
-        client_work.counts = false;
-        const bool has_run = owner_of(key).run_for_other_client({"RPUSH", key, "x"});
-        client_work.counts = true;
-        return has_run;
-    }
-
     void end_calls() {
         if (crowd_.end == finish::close) client_->close();
         if (crowd_.end == finish::release) {
             hold(false);
             for (std::size_t i = 0; i < size_ && crowd_.who == user::pop; ++i) {
                 // After a restart, the cluster may still be down.
-                while (!push_to(keys_[i])) world_.computer.sleep_for(100ms);
+                while (!owner_of(keys_[i]).run_for_other_client({"RPUSH", keys_[i], "x"}))
+                    world_.computer.sleep_for(100ms);
             }
         }
         world_.computer.sleep_for(time_to_end);

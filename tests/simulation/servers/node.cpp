@@ -1,7 +1,9 @@
 #include "servers/node.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "machine/work.hpp"
 #include "servers/blocking.hpp"
 #include "servers/request_reader.hpp"
 #include "servers/server.hpp"
@@ -184,8 +186,11 @@ bool node::run_for_other_client(const std::vector<std::string_view>& words) {
     server_session other;
     other.authenticated = true;
     std::string reply;
+    // The caller may be a simulated thread, but this is no work of the client.
+    const bool counted = std::exchange(client_work.counts, false);
     answer(world_, *this, other, words, reply);
     unblock();
+    client_work.counts = counted;
     return !reply.starts_with('-');
 }
 
