@@ -84,66 +84,54 @@ target_compile_options(valkeyxx_scenarios PRIVATE
 
 # A build with sanitizers is more than thirty times slower.
 set(fast $<OR:$<CONFIG:Release>,$<BOOL:${VALKEYXX_ONLY_FOR_TESTS}>>)
-set(limit $<IF:${fast},600,5400>)
 add_test(NAME simulation.scenarios COMMAND valkeyxx_scenarios --gtest_brief=1)
-set_tests_properties(simulation.scenarios PROPERTIES LABELS simulation TIMEOUT ${limit})
 
 # Each takes some fifteen seconds of one core.
 add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:${fast},6000,300>)
 add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:${fast},1200,100>)
-set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT ${limit} COST 60)
+set_tests_properties(simulation.portion simulation.laws PROPERTIES COST 60)
 add_test(NAME simulation.failed_shares
   COMMAND valkeyxx_simulation --shares ${CMAKE_CURRENT_SOURCE_DIR}/laws/failed_shares.txt --runs 60)
-set_tests_properties(simulation.failed_shares PROPERTIES LABELS simulation TIMEOUT ${limit} COST 60
-  DISABLED $<NOT:${fast}>)
+set_tests_properties(simulation.failed_shares PROPERTIES COST 60 DISABLED $<NOT:${fast}>)
 # Only a connection that is held up delivers writes long after they have failed.
 add_test(NAME simulation.late_writes
   COMMAND valkeyxx_simulation --laws --profile hold_up --runs $<IF:${fast},300,35>)
-set_tests_properties(simulation.late_writes PROPERTIES LABELS simulation TIMEOUT ${limit})
 add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:${fast},1000,50>)
-set_tests_properties(simulation.store PROPERTIES LABELS simulation TIMEOUT ${limit})
 add_test(NAME simulation.backlog COMMAND valkeyxx_simulation --backlog --runs $<IF:${fast},150,10>)
-set_tests_properties(simulation.backlog PROPERTIES LABELS simulation TIMEOUT ${limit})
 # A store gets TRYAGAIN for a thousand writes to two keys, for seconds. They must not all ask again and again.
 add_test(NAME simulation.backlog_in_migration COMMAND valkeyxx_simulation --backlog --seed 910104502)
-set_tests_properties(simulation.backlog_in_migration PROPERTIES LABELS simulation TIMEOUT ${limit})
 # The same for hundreds of scripts on separate keys, each of which has to ask. Their pause must grow with their number.
 add_test(NAME simulation.backlog_on_many_keys_in_migration COMMAND valkeyxx_simulation --backlog --seed 166885678)
-set_tests_properties(simulation.backlog_on_many_keys_in_migration PROPERTIES LABELS simulation TIMEOUT ${limit})
 # close() ends 256 connections whose writes have timed out. It must not search all fences for each of them.
 add_test(NAME simulation.backlog_of_fences_at_close COMMAND valkeyxx_simulation --backlog --seed 166886583)
-set_tests_properties(simulation.backlog_of_fences_at_close PROPERTIES LABELS simulation TIMEOUT ${limit})
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
-set_tests_properties(simulation.backlog_of_early_reads PROPERTIES LABELS simulation TIMEOUT ${limit})
 # A frozen client reads a refusal with the server's time late. That must not make the server refuse the next write.
 add_test(NAME simulation.laws_after_a_late_clock COMMAND valkeyxx_simulation --laws --seed 1311079044)
-set_tests_properties(simulation.laws_after_a_late_clock PROPERTIES LABELS simulation TIMEOUT ${limit})
 # The checker rejects a history soon if the clients lack one of the two settings.
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)
-  set_tests_properties(simulation.store_without_${setting} PROPERTIES LABELS simulation TIMEOUT ${limit}
+  set_tests_properties(simulation.store_without_${setting} PROPERTIES
     PASS_REGULAR_EXPRESSION "no order explains its replies" DISABLED $<NOT:${fast}>)
 endforeach()
 add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:${fast},500,20>)
-set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT ${limit})
 add_test(NAME simulation.replicas COMMAND valkeyxx_simulation --replicas --runs $<IF:${fast},1500,50>)
-set_tests_properties(simulation.replicas PROPERTIES LABELS simulation TIMEOUT ${limit})
 # The check finds a broken promise if the client is not told of it.
 add_test(NAME simulation.replicas_withheld COMMAND valkeyxx_simulation --replicas --withhold-promises --runs 50)
-set_tests_properties(simulation.replicas_withheld PROPERTIES LABELS simulation TIMEOUT ${limit}
-                     PASS_REGULAR_EXPRESSION "a read (breaks its bound|misses an own write)")
+set_tests_properties(simulation.replicas_withheld PROPERTIES
+  PASS_REGULAR_EXPRESSION "a read (breaks its bound|misses an own write)")
 # The bounds are for averages over the clients. With fewer clients, the busiest node exceeds them by chance.
 add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients 40)
-set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT ${limit})
 add_test(NAME simulation.dialogues COMMAND valkeyxx_simulation --dialogues)
-set_tests_properties(simulation.dialogues PROPERTIES LABELS simulation TIMEOUT ${limit})
 
 # What `make test` runs. Other seeds than above, since CI runs both.
 foreach(kind_and_runs "engine;600" "laws;150" "store;150" "backlog;20")
   list(POP_FRONT kind_and_runs kind runs)
   add_test(NAME simulation.few_${kind} COMMAND valkeyxx_simulation --${kind} --runs ${runs} --first-seed 100000)
-  set_tests_properties(simulation.few_${kind} PROPERTIES LABELS "simulation;short" TIMEOUT ${limit}
-    DISABLED $<NOT:${fast}>)
+  set_tests_properties(simulation.few_${kind} PROPERTIES LABELS short DISABLED $<NOT:${fast}>)
 endforeach()
-set_property(TEST simulation.scenarios simulation.dialogues APPEND PROPERTY LABELS short)
+set_tests_properties(simulation.scenarios simulation.dialogues PROPERTIES LABELS short)
+
+get_directory_property(tests TESTS)
+set_property(TEST ${tests} APPEND PROPERTY LABELS simulation)
+set_tests_properties(${tests} PROPERTIES TIMEOUT $<IF:${fast},600,5400>)
