@@ -182,9 +182,15 @@ TEST(cli_doctor_promise, does_not_trust_rights_that_the_command_line_takes_away_
     primary.wait();
     const valkey_server replica{{.extra = following(primary)}};
     const std::string url = url_at(primary) + store;
-    if (!read_promise(url).summary.contains("writes_dropped_at_start")) GTEST_SKIP() << "this server drops no writes";
-    primary.admin()({"ACL", "SETUSER", "default", "~*"});
-    EXPECT_TRUE(mentions(read_promise(url).all.dump(), "a restart would undo that"));
+    const auto allow_all_keys = [&primary] { primary.admin()({"ACL", "SETUSER", "default", "~*"}); };
+    allow_all_keys();
+    valkeyxx::client writer{url + "&command_timeout=60s"};
+    writer.execute(commands::incr("count"));
+    const bool doubts = mentions(read_promise(url).all.dump(), "a restart would undo that");
+    primary.restart();
+    allow_all_keys();
+    const bool loses = writer.execute(commands::get("count")) != "1";  // only on older servers
+    EXPECT_TRUE(doubts || !loses);
 }
 
 TEST(cli_doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {
