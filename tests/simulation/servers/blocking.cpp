@@ -47,9 +47,8 @@ std::optional<std::string> take_element(call& c) {
     return list.substr(0, end);
 }
 
-std::int64_t replicas_with(world& w, const node& primary, std::int64_t offset) {
-    return std::ranges::count_if(acknowledged_offsets(w, primary),
-                                 [offset](std::int64_t each) { return each >= offset; });
+std::int64_t replicas_with(std::int64_t offset, const std::vector<std::int64_t>& acknowledged) {
+    return std::ranges::count_if(acknowledged, [offset](std::int64_t each) { return each >= offset; });
 }
 
 void tell_count(call& c, std::int64_t replicas) {
@@ -121,7 +120,7 @@ void wait(call& c) {
                        "writes to replicas are just local and are not propagated.");
     }
     const std::int64_t wanted = std::stoll(std::string{c.word(c.words.size() - 2)});
-    const std::int64_t count = replicas_with(c.w, c.n, c.s.written_up_to);
+    const std::int64_t count = replicas_with(c.s.written_up_to, acknowledged_offsets(c.w, c.n));
     if (count >= wanted || c.in_transaction) return tell_count(c, count);
     block(c, {.waits_for = reason::replicas,
               .until = end_of<std::milli>(c.words.back()),
@@ -143,11 +142,14 @@ bool postpone(call& c, unsigned traits) {
     return true;
 }
 
-bool is_over(world& w, node& n, const server_session& s) {
+bool is_over(world& w, node& n, const server_session& s, std::optional<std::vector<std::int64_t>>& acknowledged) {
     const blockage& b = *s.blocked;
     if (b.waits_for == reason::pause) return scheduler::now() >= n.paused_until;
     if (scheduler::now() >= b.until || !n.acts_as_primary()) return true;
-    if (b.waits_for == reason::replicas) return replicas_with(w, n, b.offset) >= b.replicas;
+    if (b.waits_for == reason::replicas) {
+        if (!acknowledged) acknowledged = acknowledged_offsets(w, n);
+        return replicas_with(b.offset, *acknowledged) >= b.replicas;
+    }
     if (!n.read(b.key).empty()) return true;
     if (w.settings.single) return false;
     const chunk_index chunk = w.keys.chunk_with(b.key);
@@ -162,7 +164,7 @@ bool ends_now(call& c) {
                      "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
         c.s.closes = true;
     } else if (b.waits_for == reason::replicas) {
-        tell_count(c, replicas_with(c.w, c.n, b.offset));
+        tell_count(c, replicas_with(b.offset, acknowledged_offsets(c.w, c.n)));
     } else if (scheduler::now() >= b.until && c.n.read(b.key).empty()) {
         reply::null_array(c.out, c.s.protocol);
     } else {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "servers/server_commands.hpp"
@@ -25,7 +26,8 @@ void pause(call& c);
 /// Blocks a command with these traits if the node is paused.
 bool postpone(call& c, unsigned traits);
 /// Whether the command that the session waits with can run again.
-bool is_over(world& w, node& n, const server_session& s);
+/// @param acknowledged  keeps acknowledged_offsets() for the next session, since thousands may wait
+bool is_over(world& w, node& n, const server_session& s, std::optional<std::vector<std::int64_t>>& acknowledged);
 /// For a command that runs again: answers it if its wait has ended without an element. Otherwise the server checks and
 /// runs it like a new one.
 bool ends_now(call& c);

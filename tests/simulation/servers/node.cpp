@@ -1,7 +1,9 @@
 #include "servers/node.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "machine/work.hpp"
 #include "servers/blocking.hpp"
@@ -157,8 +159,9 @@ bool node::run_requests(link& from) {
 void node::unblock() {
     while (true) {
         std::erase_if(blocked_, [](const auto& l) { return !l->open_at_server(); });
-        const auto due = std::find_if(blocked_.begin(), blocked_.end(),
-                                      [this](const auto& l) { return blocking::is_over(world_, *this, l->state()); });
+        std::optional<std::vector<std::int64_t>> acknowledged;
+        const auto due = std::ranges::find_if(
+            blocked_, [&](const auto& l) { return blocking::is_over(world_, *this, l->state(), acknowledged); });
         if (due == blocked_.end()) return;
         const std::shared_ptr<link> next = *due;
         blocked_.erase(due);
