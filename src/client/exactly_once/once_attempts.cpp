@@ -76,7 +76,9 @@ bool once_attempts::is_due_to_sharing(std::string_view error) const noexcept {
     const bool can_be_overtaken = !place_.call->is_confirmed() && !engine_.is_synchronous();
     if (shared_by_ != nullptr && can_be_overtaken && features::fails_if_overtaken(error)) return true;
     const bool is_for_slots_of_pipeline = has_record_elsewhere_ && features::is_group(dialogue_.form());
-    if (shared_by_ != nullptr || is_for_slots_of_pipeline) return features::ends_sharing(error);
+    const bool slot_moves =
+        shared_by_ != nullptr && once_of(engine_).has_seen_moving_slot(engine_.time_of_call(*place_.whole));
+    if (shared_by_ != nullptr || is_for_slots_of_pipeline) return features::ends_sharing(error, slot_moves);
     return has_record_elsewhere_ ? features::is_slot_refusal(error)
                                  : dialogue_.request().joins_keys() && features::is_proxy_error(error);
 }
@@ -97,6 +99,7 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     if (clock || has_lost_it) return next_step::start_over;
     if (is_due_to_sharing(error) && !call.may_have_run_before()) {
         if (features::is_slot_refusal(error)) once_of(engine_).note_slot_refusal();
+        if (features::is_moving_slot_error(error)) once_of(engine_).note_moving_slot();
         if (features::is_lost_script(error) && call.wire.on->forget_scripts_before(call))
             engine_.order().doubt_scripts_on(*call.wire.on);
         is_refused_ = true;

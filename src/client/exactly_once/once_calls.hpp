@@ -44,6 +44,9 @@ class once_calls {
     [[nodiscard]] bool joins_slots() const;
     /// The server has refused keys of several slots in one script.
     void note_slot_refusal() noexcept { keeps_slots_apart_ = true; }
+    /// A group has got TRYAGAIN. Its slot is not kept, since to split a group of another slot only costs time.
+    void note_moving_slot() noexcept { moving_slot_at_ = io::clock::now(); }
+    [[nodiscard]] bool has_seen_moving_slot(io::time_point since) const noexcept { return moving_slot_at_ >= since; }
 
     /// The first time for each node: warns the observer if the node may evict records.
     void check_eviction(routing::node_id node);
@@ -82,6 +85,7 @@ class once_calls {
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
     std::vector<bool> is_checked_;                                                              // by node
+    io::time_point moving_slot_at_ = io::time_point::min();
     bool is_refused_ = false;
     bool keeps_slots_apart_ = false;
 };

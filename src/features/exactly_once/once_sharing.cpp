@@ -66,9 +66,11 @@ void take_group(std::span<const sharing_call> all, std::size_t first, const shar
     }
 }
 
-// While a slot moves, a write can run by itself if its key and its record are at one node. A request that waited for
+// While a slot moves, a write can run by itself if its key and its record are at one node. If each group had to find
+// that out in its turn, all later requests for the key would be refused once for each group. A request that waited for
 // memory would hold up the writes for all slots, also the one that makes room.
-bool ends_sharing(std::string_view error) noexcept {
+bool ends_sharing(std::string_view error, bool slot_moves) noexcept {
+    if (is_order_error(error)) return slot_moves;
     return is_slot_refusal(error) || is_proxy_error(error) || is_moving_slot_error(error) || error.starts_with("OOM ");
 }
 

@@ -44,7 +44,8 @@ void take_group(std::span<const sharing_call> all, std::size_t first, const shar
                 std::span<bool> is_taken, std::vector<std::size_t>& group);
 
 /// Whether some calls of a request that gets this error may fare better by themselves.
-[[nodiscard]] bool ends_sharing(std::string_view error) noexcept;
+/// @param slot_moves  another group has got TRYAGAIN since these calls have begun
+[[nodiscard]] bool ends_sharing(std::string_view error, bool slot_moves) noexcept;
 /// Whether a request that gets this error fails if a later write for one of its keys has run. Calls that can be
 /// overtaken then end their sharing, so that only those for that key fail.
 [[nodiscard]] bool fails_if_overtaken(std::string_view error) noexcept;

@@ -89,5 +89,27 @@ SCENARIO_FOR(shared_pause, keeps_the_order_of_a_store_if_the_later_write_has_a_s
     EXPECT_EQ(servers.primary().value_of("b"), "later");
 }
 
+// Each read ends a group. A moving slot refuses one that uses a key twice, but runs its writes one by one.
+SCENARIO_FOR(shared_pause, is_not_needed_by_each_group_of_a_store, int groups, 50, 3000) {
+    async_cluster c{servers.settings("repeat=exactly_once&confirmed_by=1")};
+    const auto scripts_for_backlog = [&] {
+        servers.primary().forget_commands();
+        std::vector<pending<result<std::int64_t>>> writes;
+        for (int i = 0; i < 3 * groups; ++i) {
+            writes.push_back(start(c, incr("b")));
+            if (i % 3 == 2) start(c, get("b"));
+        }
+        const auto first = writes.front().get().value();
+        for (std::int64_t expected = first; const auto& each : writes) EXPECT_EQ(each.get().value(), expected++);
+        return servers.primary().count_of("EVALSHA") + servers.primary().count_of("EVAL");
+    };
+    scripts_for_backlog();  // It connects, and leaves records.
+    EXPECT_LE(scripts_for_backlog(), 2 * groups);
+    servers.primary().node().migrating[chunk] = servers.primary(1).node().index();
+    const int scripts = scripts_for_backlog();
+    EXPECT_GE(scripts, 3 * groups);
+    EXPECT_LE(scripts, 8 * groups);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::shared_pause_test

@@ -61,6 +61,14 @@ TEST(once_sharing, only_refusals_that_keep_the_order_fail_an_overtaken_request) 
         EXPECT_FALSE(fails_if_overtaken(error)) << error;
 }
 
+TEST(once_sharing, a_request_that_came_too_early_is_split_only_while_its_slot_moves) {
+    for (const bool slot_moves : {false, true}) {
+        EXPECT_EQ(ends_sharing("ONCEORDER an earlier request has not run", slot_moves), slot_moves);
+        EXPECT_TRUE(ends_sharing("TRYAGAIN the slot is moving", slot_moves));
+        EXPECT_FALSE(ends_sharing("LOADING x", slot_moves));
+    }
+}
+
 TEST(once_sharing, no_call_passes_one_with_other_options) {
     const auto usual = raw("INCR", "a");
     for (const auto& other : {usual.within(1s), usual.confirmed_by(2), usual.retry(retry_on::nothing)}) {
