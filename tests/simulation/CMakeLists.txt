@@ -104,6 +104,8 @@ add_test(NAME simulation.backlog_in_migration COMMAND valkeyxx_simulation --back
 add_test(NAME simulation.backlog_on_many_keys_in_migration COMMAND valkeyxx_simulation --backlog --seed 166885678)
 # close() ends 256 connections whose writes have timed out. It must not search all fences for each of them.
 add_test(NAME simulation.backlog_of_fences_at_close COMMAND valkeyxx_simulation --backlog --seed 166886583)
+# Pops are cancelled while there is no shared connection. The queued ones must not each pass all of their fences.
+add_test(NAME simulation.backlog_of_fences_of_pops COMMAND valkeyxx_simulation --backlog --seed 705033657)
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
 # A frozen client reads a refusal with the server's time late. That must not make the server refuse the next write.

@@ -358,7 +358,8 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
         ask_next(node);
         return true;
     }
-    if (engine_.nodes().connected(node, false)) ask_next(node);  // so that requests can be plain again
+    // So that requests can be plain again, and so that the pops of a long queue need not pass more and more fences.
+    if (engine_.nodes().connected(node, false) || r.facts().how == handling::blocks) ask_next(node);
     return refuses_repeat(r, node);
 }
 
