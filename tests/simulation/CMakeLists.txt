@@ -108,6 +108,9 @@ add_test(NAME simulation.backlog_of_fences_at_close COMMAND valkeyxx_simulation 
 add_test(NAME simulation.backlog_of_fences_of_pops COMMAND valkeyxx_simulation --backlog --seed 705033657)
 # Pipelines for several slots return, and their reads have run early. The first seed computes the process's tables.
 add_test(NAME simulation.backlog_of_early_reads COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 940102801)
+# Many reads of one key were overtaken. They must not each mark all earlier writes, which only look for their records.
+add_test(NAME simulation.backlog_of_overtaken_reads
+  COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 705034652)
 # A frozen client reads a refusal with the server's time late. That must not make the server refuse the next write.
 add_test(NAME simulation.laws_after_a_late_clock COMMAND valkeyxx_simulation --laws --seed 1311079044)
 # The checker rejects a history soon if the clients lack one of the two settings.

@@ -18,7 +18,7 @@ standing in_client(standing s, call_stage stage) noexcept {
 }
 
 constexpr std::array until_sent{call_trait::behind_write, call_trait::refused, call_trait::asked,
-                                call_trait::may_have_record};
+                                call_trait::may_have_record, call_trait::only_record};
 
 }  // namespace
 
@@ -108,10 +108,11 @@ void call_order::returned(call& c, comeback why, bool may_have_run) noexcept {
 
 void call_order::may_have_run(const call& c, bool is_repeated) noexcept {
     const auto is_passed = [&](const standing& other, const sequence_name& in) {
-        return !other.is(call_trait::overtaken) && overtakes(c.now(), is_repeated, other, in);
+        return !other.is(call_trait::overtaken) && !other.is(call_trait::only_record) &&
+               overtakes(c.now(), is_repeated, other, in);
     };
     while (sequences::member* const found = sequences::find(c, nearest::before, is_passed))
-        set_overtaken(static_cast<call&>(*found), true);
+        set_overtaken(static_cast<call&>(*found));
 }
 
 bool call_order::is_early(const call& read) const noexcept {
@@ -130,11 +131,18 @@ bool call_order::has_run_early(call& read) noexcept {
     return true;
 }
 
-void call_order::set_overtaken(call& c, bool is_overtaken) noexcept {
+void call_order::set_overtaken(call& c) noexcept {
     standing next = c.now();
-    next.traits.set(call_trait::overtaken, is_overtaken);
+    next.traits.add(call_trait::overtaken);
     change(c, next);
-    if (is_overtaken && next.stage >= call_stage::waiting) wake(c);
+    if (next.stage >= call_stage::waiting) wake(c);
+}
+
+void call_order::limit_to_record(call& c) noexcept {
+    standing next = c.now();
+    next.traits.remove(call_trait::overtaken);
+    next.traits.add(call_trait::only_record);
+    change(c, next);
 }
 
 // An early read keeps the calls before it waiting, since its own verdict may end them. Each waits for the next call

@@ -74,7 +74,9 @@ class call_order {
     [[nodiscard]] bool is_early(const call& read) const noexcept;
     /// A read has its reply. True: it has run too early, and awaits_verdict().
     [[nodiscard]] bool has_run_early(call& read) noexcept;
-    void set_overtaken(call& c, bool is_overtaken) noexcept;
+    void set_overtaken(call& c) noexcept;
+    /// An overtaken call goes on, but its next attempt only looks for its record. So may_have_run() leaves it alone.
+    void limit_to_record(call& c) noexcept;
     [[nodiscard]] bool has_returned_calls() const noexcept { return returned_ != 0; }
 
     enum class verdict : std::uint8_t {

@@ -51,8 +51,9 @@ enum class call_trait : std::uint16_t {
     refused = 64,           ///< the server has not run its last attempt
     asked = 128,            ///< see comeback::asked
     may_have_record = 256,  ///< it has a record, and an earlier attempt may have run
+    only_record = 512,      ///< see call_order::limit_to_record()
     // This one stays.
-    overtaken = 512,  ///< a later write may have run, so it must not be sent any more
+    overtaken = 1024,  ///< a later write may have run, so it must not be sent any more
 };
 
 struct standing {

@@ -241,5 +241,17 @@ TEST_F(an_early_read_between_records, fails_if_both_writes_may_have_run) {
     EXPECT_EQ(order.judge(early), verdict::in_doubt);
 }
 
+TEST_F(an_early_read_between_records, overtakes_the_first_write_once_for_each_of_its_attempts) {
+    refuse_first(true);
+    order.may_have_run(early);
+    ASSERT_EQ(order.judge(first), verdict::overtaken);
+    order.limit_to_record(first);
+    order.may_have_run(early);
+    EXPECT_FALSE(first.is_overtaken());
+    order.is_at(first, call_stage::sent, {.node = 0});
+    order.may_have_run(early);
+    EXPECT_TRUE(first.is_overtaken());
+}
+
 }  // namespace
 }  // namespace valkeyxx::routing::call_order_test

@@ -248,7 +248,7 @@ bool request_order::survives_verdict(order_entry& e) noexcept {
     call_order::verdict found = calls_.judge(e);
     if (found == call_order::verdict::overtaken && r.may_have_record()) {
         r.wrapped()->limit_to_record(not_retried(r.route.last_error));
-        calls_.set_overtaken(e, false);
+        calls_.limit_to_record(e);
         if (!e.has_returned()) return true;
         found = calls_.judge(e);
     }
@@ -480,7 +480,7 @@ void request_order::lost(std::span<const casualty> all) {
         } else if (r.facts().route == key_route::any && routing::spans_slots(r.facts())) {
             // In a cluster, FLUSHALL is in no sequence. A second `GET k` must not see its effect.
             for (; reached != next; ++reached) {
-                if (order_entry* const e = reached->who->order.entry) calls_.set_overtaken(*e, true);
+                if (order_entry* const e = reached->who->order.entry) calls_.set_overtaken(*e);
             }
         }
     }
@@ -491,7 +491,7 @@ bool request_order::returned(request& r, routing::comeback why, const request* i
     order_entry& e = enrol_sent(r);
     note_trouble(e);
     watch(r.route.attempt.at());
-    if (is_overtaken(in_place_of != nullptr ? *in_place_of : r)) calls_.set_overtaken(e, true);
+    if (is_overtaken(in_place_of != nullptr ? *in_place_of : r)) calls_.set_overtaken(e);
     calls_.returned(e, why, r.may_have_run_before());
     if (r.is_held_by(retries_)) calls_.wake(e);
     return !e.is_overtaken() || survives_verdict(e);
