@@ -36,6 +36,11 @@ bool may_be_repeated_late(const request& r) noexcept {
     return is_repeatable && !routing::only_reads(r.facts()) && r.facts().how != handling::once_script;
 }
 
+// The write behind a fence may then be its own.
+bool has_had_failure(const request& r) noexcept {
+    return r.route.last_error || r.order.may_arrive;
+}
+
 // @param is_closed  the connection of the fence
 bool is_concerned(const request& r, bool is_closed) noexcept {
     return routing::may_have_effect(r.facts()) || r.facts().route == key_route::slot ||
@@ -68,6 +73,7 @@ auto write_fences::add(connection& on, const request& write) -> fence& {
                             .key = &on,
                             .on = connection_mark{on},
                             .node = on.node(),
+                            .passed_by = engine_.counters().commands,
                             .client = {on.client_id(), on.greeting().sure_run_id(), on.own_address()}});
         try {
             shared_.emplace(f->number, f);
@@ -78,29 +84,33 @@ auto write_fences::add(connection& on, const request& write) -> fence& {
         }
         follow_server(*f);
     }
-    f->only_blocks = f->only_blocks && write.facts().how == handling::blocks;
+    if (write.facts().how != handling::blocks) move_in_index(*f, f->node, 0);
     const auto slots = slots_of(write);
     for (const routing::order_key slot : slots) {
-        if (by_slot_.contains({f->node, slot, f->number})) continue;
+        if (by_slot_.contains(f->key_for(slot))) continue;
         f->slots.push_back(slot);
-        by_slot_.emplace(std::tuple{f->node, slot, f->number}, &*f);
+        by_slot_.emplace(f->key_for(slot), &*f);
     }
     f->writes.add(slots, write.position, on.oldest(), engine_.counters().commands);
     return *f;
+}
+
+void write_fences::move_in_index(fence& f, routing::node_id node, std::uint64_t passed_by) noexcept {
+    if (node == f.node && passed_by == f.passed_by) return;
+    for (const routing::order_key slot : f.slots) {
+        auto entry = by_slot_.extract(f.key_for(slot));
+        if (entry) entry.key() = {node, slot, passed_by, f.number};  // It is missing if there was no memory.
+        by_slot_.insert(std::move(entry));
+    }
+    f.node = node;
+    f.passed_by = passed_by;
 }
 
 // No fence becomes `shared` again.
 void write_fences::place(fence& f, routing::node_id node, state now) noexcept {
     if (f.now == state::shared && now != state::shared) shared_.erase(f.number);
     count(f, false);
-    if (node != f.node) {
-        for (const routing::order_key slot : f.slots) {
-            auto entry = by_slot_.extract({f.node, slot, f.number});
-            if (entry) std::get<0>(entry.key()) = node;  // It is missing if there was no memory.
-            by_slot_.insert(std::move(entry));
-        }
-    }
-    f.node = node;
+    move_in_index(f, node, f.passed_by);
     f.now = now;
     count(f, true);
 }
@@ -163,7 +173,7 @@ void write_fences::lift(position f) noexcept {
     const bool has_held = f->now != state::shared || f->is_watched;
     count(*f, false);
     shared_.erase(f->number);
-    for (const routing::order_key slot : f->slots) by_slot_.erase({node, slot, f->number});
+    for (const routing::order_key slot : f->slots) by_slot_.erase(f->key_for(slot));
     if (const auto latest = by_connection_.find(f->key); latest != by_connection_.end() && latest->second == f)
         by_connection_.erase(latest);
     all_.erase(f);
@@ -323,8 +333,10 @@ bool write_fences::holds(const request& r, routing::node_id node) const noexcept
     const auto holds_it = [&](const fence& f) { return f.node == node && holds(f, r, slots); };
     if (std::ranges::any_of(slots, [](routing::order_key slot) { return slot >= routing::no_slot; }))
         return is_concerned(r, true) && std::ranges::any_of(all_, holds_it);
+    const std::uint64_t call = has_had_failure(r) ? UINT64_MAX : r.number();
     const auto is_fenced = [&](routing::order_key slot) {
-        return std::any_of(by_slot_.lower_bound({node, slot, 0}), by_slot_.upper_bound({node, slot, UINT64_MAX}),
+        return std::any_of(by_slot_.lower_bound({node, slot, 0, 0}),
+                           by_slot_.upper_bound({node, slot, call, UINT64_MAX}),
                            [&](const auto& each) { return holds_it(*each.second); });
     };
     return is_fenced(routing::every_slot) || std::ranges::any_of(slots, is_fenced);
@@ -337,9 +349,8 @@ bool write_fences::holds(const fence& f, const request& r, std::span<const routi
     if (f.now == state::exclusive && r.number() <= f.last_passing) return false;
     if (!is_concerned(r, f.now >= state::closed)) return false;
     const auto on = f.now < state::closed ? f.on.open() : nullptr;
-    // It would wait for ever if writes for its slot keep failing. After a failure, the write may be its own.
-    const bool has_failed = r.route.last_error || r.order.may_arrive;
-    const bool passes_later_ones = f.now == state::shared || (f.only_blocks && !has_failed);
+    // It would wait for ever if writes for its slot keep failing.
+    const bool passes_later_ones = f.now == state::shared || (f.only_blocks() && !has_had_failure(r));
     return f.writes.precede(slots, on ? on->oldest() : f.oldest, passes_later_ones ? r.number() : UINT64_MAX);
 }
 
@@ -358,8 +369,7 @@ bool write_fences::looks_at(request& r, routing::node_id node) {
         ask_next(node);
         return true;
     }
-    // So that requests can be plain again, and so that the pops of a long queue need not pass more and more fences.
-    if (engine_.nodes().connected(node, false) || r.facts().how == handling::blocks) ask_next(node);
+    if (engine_.nodes().connected(node, false)) ask_next(node);  // so that requests can be plain again
     return refuses_repeat(r, node);
 }
 

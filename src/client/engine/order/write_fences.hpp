@@ -78,6 +78,7 @@ class write_fences final : private timed {
         closed,     // at the client
         asking,     // the server is being asked to close it
     };
+    using slot_key = std::tuple<routing::node_id, routing::order_key, std::uint64_t, std::uint64_t>;
     struct fence {
         std::uint64_t number = 0;
         const connection* key = nullptr;  // in `by_connection_`; it may have been destroyed
@@ -86,8 +87,9 @@ class write_fences final : private timed {
         state now = state::shared;
         std::vector<routing::order_key> slots{};  // in `by_slot_`
         bool is_watched = false;                  // by the timer: it is `exclusive`, or a call waits for it
-        bool only_blocks = true;  // all its writes do, so the calls that were open have no order with them
-        bool by_server = false;   // see connection_end
+        // If all its writes block, the calls that were open have no order with them: this is the last one. Otherwise 0.
+        std::uint64_t passed_by = 0;
+        bool by_server = false;  // see connection_end
         routing::given_up_writes writes{};
         std::uint64_t oldest = 0;  // of its connection: when the timer last looked, or when it was closed
         // While it is `exclusive`, calls up to this number pass: they are earlier, or may be of the same pipeline.
@@ -95,6 +97,11 @@ class write_fences final : private timed {
         io::time_point close_at{};
         topology::client_identity client{};
 
+        [[nodiscard]] bool only_blocks() const noexcept { return passed_by != 0; }
+        // So a queued pop does not look at the fences of all pops that were given up meanwhile.
+        [[nodiscard]] slot_key key_for(routing::order_key slot) const noexcept {
+            return {node, slot, passed_by, number};
+        }
         // Requires that it is `shared` or `exclusive`. A connection that ends with such writes is `closed` first.
         [[nodiscard]] bool is_answered() const noexcept;
     };
@@ -113,6 +120,7 @@ class write_fences final : private timed {
 
     [[nodiscard]] position find(const connection& on) noexcept;
     fence& add(connection& on, const request& write);
+    void move_in_index(fence& f, routing::node_id node, std::uint64_t passed_by) noexcept;
     void place(fence& f, routing::node_id node, state now) noexcept;
     void count(const fence& f, bool is_added) noexcept;
     void wake_waiting() noexcept;
@@ -134,8 +142,8 @@ class write_fences final : private timed {
 
     engine& engine_;
     std::list<fence> all_;  // There may be one for each of thousands of connections.
-    std::unordered_map<const connection*, position> by_connection_;                                    // the latest
-    std::map<std::tuple<routing::node_id, routing::order_key, std::uint64_t>, const fence*> by_slot_;  // and number
+    std::unordered_map<const connection*, position> by_connection_;  // the latest
+    std::map<slot_key, const fence*> by_slot_;
     std::map<std::uint64_t, position> shared_;  // those in that state, by number: a few for each node
     std::uint64_t fences_made_ = 0;
     io::time_point next_sweep_{};  // for those that are too old
