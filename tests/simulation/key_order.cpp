@@ -7,12 +7,13 @@
 namespace valkeyxx::simulation {
 namespace {
 
-// The reply to a late run reaches the caller only through a record.
+// The reply to a late run reaches the caller only through a record. With a record, the first run stays too.
 void keep_delivered_run(key_call& read) {
     std::erase_if(read.runs, [&read](const key_run& r) {
         return !read.succeeded || r.when > read.done || (r.is_late && !r.recorded);
     });
-    if (!read.runs.empty()) read.runs.erase(read.runs.begin(), read.runs.end() - 1);
+    if (read.runs.size() < 2) return;
+    read.runs.erase(read.runs.begin() + (read.runs.back().recorded ? 1 : 0), read.runs.end() - 1);
 }
 
 // A client cannot stop what is on its way to a node that it has left for another one.
@@ -32,11 +33,14 @@ void compare(const key_call& earlier, const key_call& later, const std::function
 }
 
 void compare_read(const key_call& read, const key_call& write, const std::function<void(const reversal&)>& judge) {
-    const key_run& second = read.runs.front();
+    const key_run& second = read.runs.back();
     // A write with a record runs again only on data that lacks its first run.
     const key_run& last = write.runs.back();
     if (last.recorded && last.by == second.by && last.turn >= second.turn && write.runs.front().by != last.by) return;
     for (const key_run& first : write.runs) {
+        // So does a read with a record, and that data lacks the writes after it too.
+        const key_run& lost = read.runs.front();
+        if (lost.recorded && lost.by == first.by && lost.turn < first.turn && first.by != second.by) continue;
         if (first.turn < second.turn && are_on_same_data(first, second))
             judge({.earlier = read.number, .later = write.number, .of_earlier = second, .of_later = first});
     }
