@@ -113,6 +113,8 @@ add_test(NAME simulation.backlog_of_overtaken_reads
   COMMAND valkeyxx_simulation --backlog --runs 2 --first-seed 705034652)
 # A frozen client reads a refusal with the server's time late. That must not make the server refuse the next write.
 add_test(NAME simulation.laws_after_a_late_clock COMMAND valkeyxx_simulation --laws --seed 1311079044)
+# The first pipeline is queued for the side channel when its server turns out to be a node of a cluster.
+add_test(NAME simulation.laws_of_a_first_confirmed_pipeline COMMAND valkeyxx_simulation --laws --seed 81081519)
 # The checker rejects a history soon if the clients lack one of the two settings.
 foreach(setting confirmed_by exactly_once)
   add_test(NAME simulation.store_without_${setting} COMMAND valkeyxx_simulation --store --without ${setting} --runs 2000)

@@ -146,6 +146,7 @@ std::shared_ptr<feature_set> make_features(engine& e) {
 
 void layout_decided(engine& e) noexcept {
     commits_of(e).set_one_shard(e.one_shard());
+    commits_of(e).topology_changed();  // What is queued for a single server must be routed again.
     cache_of(e).joined().send_all();
     if (e.settings().cache.shared && !e.cache()->is_shared()) cache_of(e).warn_of_own_cache();
 }
